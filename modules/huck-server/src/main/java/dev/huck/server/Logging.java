@@ -29,6 +29,10 @@ final class Logging {
         // Ratis logs a warning for every retry, so only its errors are logged.
         context.getLogger("org.apache.ratis").setLevel(wanted == LogLevel.QUIET ? Level.OFF : Level.ERROR);
         context.getLogger("dev.huck").setLevel(wanted.level());
+        // A client must not be able to turn the audit lines off, so only a start with quiet does that.
+        if (wanted != LogLevel.QUIET) {
+            context.getLogger("dev.huck.audit").setLevel(Level.INFO);
+        }
     }
 
     static void configure(LogLevel wanted) {

@@ -1,6 +1,7 @@
 package dev.huck.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
@@ -10,6 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 class RedisLogLayoutTest {
 
@@ -21,6 +23,15 @@ class RedisLogLayoutTest {
                 line.matches(
                         "\\d+ \\d\\d \\p{Alpha}{3} \\d{4} \\d\\d:\\d\\d:\\d\\d\\.\\d{3} \\Q" + sign + "\\E ready\n"),
                 line);
+    }
+
+    @Test
+    void changeOfTheLogLevelDoesNotTurnTheAuditLinesOff() {
+        Logging.configure(LogLevel.WARNING);
+        Logging.level(LogLevel.QUIET);
+        assertTrue(LoggerFactory.getLogger("dev.huck.audit").isInfoEnabled());
+        Logging.configure(LogLevel.QUIET);
+        assertFalse(LoggerFactory.getLogger("dev.huck.audit").isInfoEnabled());
     }
 
     @Test

@@ -12,6 +12,7 @@ import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.logging.AuditLog;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.BackupFile;
 import dev.huck.raft.core.platform.storage.BootstrapVoteFile;
@@ -75,8 +76,14 @@ public final class BackupRestorer {
             } else if (record != null && restore.origin().isEmpty()) {
                 throw alreadyHasData(options, path);
             } else if (record == null || isElectedFounder(environment.disk(), record)) {
-                input.restoreWith(file ->
-                        new BackupRestorer(environment, options, file).restoreInto(node, address, input.machines()));
+                try {
+                    input.restoreWith(file -> new BackupRestorer(environment, options, file)
+                            .restoreInto(node, address, input.machines()));
+                } catch (IOException | RuntimeException e) {
+                    AuditLog.writeRestore(options, e);
+                    throw e;
+                }
+                AuditLog.writeRestore(options, null);
                 if (record != null) {
                     new BootstrapVoteFile(environment.disk(), record.storeId()).delete();
                 }

@@ -13,6 +13,7 @@ import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.storage.BackupFile;
 import dev.huck.raft.core.server.command.GroupBackupCommand;
+import dev.huck.raft.core.server.connection.LocalClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -132,7 +133,7 @@ public final class BackupSetWriter implements GroupBackupCommand.Writer {
     /** Copies and verifies a new snapshot of a group, and returns the groups that it lists. */
     private GroupDirectory copy(Groups groups, String group, Disk disk) throws IOException {
         String name = BackupSet.fileName(group);
-        try (Client client = groups.client(group);
+        try (Client client = LocalClient.withoutAudit(groups.client(group));
                 Disk.File file = disk.open(name)) {
             List<String> fields = ((Result.Array) ask(client, group, "snapshot", "now"))
                     .elements().stream().map(Result::asString).toList();

@@ -240,6 +240,22 @@ final class ConnectionRouter implements ClientChannels {
         });
     }
 
+    /** An empty reply follows that of the command. It passes no channel, so that both are written together. */
+    @Override
+    public void observeReply(ReplyObserver observer, ConnectionSettings settings) {
+        output.lock.run(() -> {
+            RoutedCommand request = reserve(null, null, ReadOptions.DEFAULT, settings);
+            if (request != null) {
+                gate.run(() -> {
+                    observer.onGroup(selected.name());
+                    request.onAnswer()
+                            .accept(ReplyMerger.Item.of(
+                                    client -> observer.onReply(client.replies().lastError())));
+                });
+            }
+        });
+    }
+
     @Override
     public void pause(long nanos) {
         output.lock.run(() -> {

@@ -31,9 +31,11 @@ import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.EmergencyHeapReserve;
 import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.platform.logging.AuditLog;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.command.MembershipStepSyntax;
 import dev.huck.raft.core.server.command.ReadinessCheck;
 import dev.huck.raft.core.server.connection.ClientSession;
 import dev.huck.raft.core.server.connection.GroupContext;
@@ -151,7 +153,7 @@ public abstract class AbstractNode implements Node, Gateway {
 
     @Override
     public Groups groups() {
-        return clients().context().group().groups();
+        return new AuditedGroups(clients().context().group().groups());
     }
 
     protected abstract ProcessResources host();
@@ -308,21 +310,25 @@ public abstract class AbstractNode implements Node, Gateway {
     @Override
     public CompletionStage<Void> changeMembers(MembershipChange change) {
         String refusal = clients().context().group().refusal(change);
-        return refusal == null
-                ? checked(currentCluster().changeMembers(change))
-                : CompletableFuture.failedFuture(new HuckException.Rejected(refusal));
+        return audited(
+                MembershipStepSyntax.format(change),
+                refusal == null
+                        ? checked(currentCluster().changeMembers(change))
+                        : CompletableFuture.failedFuture(new HuckException.Rejected(refusal)));
     }
 
     @Override
     public CompletionStage<Void> transferLeadership() {
-        return checked(currentCluster().transferLeadership(""));
+        return audited(Command.of("raft", "TRANSFER"), checked(currentCluster().transferLeadership("")));
     }
 
     @Override
     public CompletionStage<Void> transferLeadership(String idOrAddress) {
         return idOrAddress.isEmpty()
                 ? CompletableFuture.failedFuture(new HuckException.Rejected(ClusterAdmin.UNKNOWN_PEER))
-                : checked(currentCluster().transferLeadership(idOrAddress));
+                : audited(
+                        Command.of("raft", "TRANSFER", idOrAddress),
+                        checked(currentCluster().transferLeadership(idOrAddress)));
     }
 
     @Override
@@ -334,6 +340,11 @@ public abstract class AbstractNode implements Node, Gateway {
     @Override
     public CompletionStage<Void> shrinkLog() {
         return checked(currentCluster().shrinkLog());
+    }
+
+    /** Writes the audit line for a call of the API, as the command that does the same. */
+    protected final CompletionStage<Void> audited(Command equivalent, CompletionStage<Void> call) {
+        return AuditLog.ofCall(clients().context().group().name(), equivalent, call);
     }
 
     /** Returns a copy of a stage that the event loop completes; the event loop itself can't wait for the copy. */

@@ -228,7 +228,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
                 counters,
                 snapshots,
                 new BackupSetWriter(host),
-                this::client,
+                () -> LocalClient.withoutAudit(client()),
                 shutdown,
                 host.transport().commands(),
                 host.transport().settings());

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.node;
 
+import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MemberInfo;
@@ -295,7 +296,7 @@ public final class RaftNode extends AbstractNode {
     public CompletionStage<Void> transferLeadership() {
         return clients.isStarting()
                 ? super.transferLeadership()
-                : checked(loop.cluster().transferLeadership());
+                : audited(Command.of("raft", "TRANSFER"), checked(loop.cluster().transferLeadership()));
     }
 
     @Override

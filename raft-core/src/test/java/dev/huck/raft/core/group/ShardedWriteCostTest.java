@@ -167,6 +167,11 @@ class ShardedWriteCostTest {
         }
 
         @Override
+        public boolean mayBeAudited(String name) {
+            return table.mayBeAudited(name);
+        }
+
+        @Override
         public boolean servesWhileFull(Command command) {
             return table.servesWhileFull(command);
         }

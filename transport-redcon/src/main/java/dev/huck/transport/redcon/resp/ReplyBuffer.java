@@ -195,6 +195,8 @@ public final class ReplyBuffer implements ReplySink {
             int space = message.indexOf(' ');
             errors.add(new ErrorPosition(
                     position, space > 0 && space <= MAX_ERROR_CODE_LENGTH ? message.substring(0, space) : "ERR"));
+        } else if (isMuted()) {
+            lastError = message; // The command has failed, although its client is not told.
         }
     }
 
@@ -377,6 +379,7 @@ public final class ReplyBuffer implements ReplySink {
      */
     private boolean reserve(long more, long elements) {
         if (isMuted() || overflowed) {
+            lastError = null;
             return false;
         }
         if (unmutedPushParts > 0) {

@@ -97,6 +97,7 @@ public final class RedisImportCommands {
                 .help("Returns how far an import has got."));
         table.write("import|begin", arity(2, 3), this::begin, spec -> admin(spec)
                 .check(RedisImportCommands::checkBegin)
+                .flags("audit")
                 .help(
                         "Takes writes only from this run. Unless ANYWAY, the cluster has to be empty.",
                         "run",
@@ -107,6 +108,7 @@ public final class RedisImportCommands {
         // The flush is a separate command because import steps are refused while memory is full.
         table.write("import|flush", arity(2), this::flush, spec -> admin(spec)
                 .check(RedisImportCommands::checkRun)
+                .flags("audit")
                 .help("Deletes all keys and functions, before the first step of a run.", "run"));
         table.write("import|step", arity(7), this::step, spec -> admin(spec)
                 .flags("denyoom")
@@ -121,6 +123,7 @@ public final class RedisImportCommands {
                         "piece"));
         table.write("import|end", arity(1, 2), this::end, spec -> admin(spec)
                 .tips("request_policy:all_groups")
+                .flags("audit")
                 .help("Ends an import, however far it has got: the cluster takes writes again.", "[run]"));
     }
 

@@ -91,7 +91,7 @@ public final class ReplicationCommands {
     }
 
     private static CommandSpec inAllGroups(CommandSpec spec) {
-        return admin(spec).tips("request_policy:all_groups");
+        return admin(spec).flags("audit").tips("request_policy:all_groups");
     }
 
     private static WriteHandler since5(BiConsumer<WriteContext, Command> change) {

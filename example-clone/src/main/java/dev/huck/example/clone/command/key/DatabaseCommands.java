@@ -46,6 +46,7 @@ public final class DatabaseCommands {
         table.group("server");
         table.write("config-set", atLeast(2), this::configure, spec -> spec.flags("internal", "admin")
                 .check(ReplicatedSettings.DEFAULT::with)
+                .flags("audit")
                 .help("What CONFIG SET of settings that all nodes share becomes in the log.", "name value ..."));
     }
 

@@ -70,10 +70,12 @@ public final class KeyspaceCommands {
         table.write("flushall", atLeast(0), this::flushAll, spec -> spec.categories("@dangerous")
                 .check(KeyspaceCommands::checkFlushOptions)
                 .tips("request_policy:all_shards", "response_policy:all_succeeded")
+                .flags("audit")
                 .help("Deletes the keys of all databases.", "[ASYNC|SYNC]"));
         table.write("flushdb", atLeast(0), this::flush, spec -> spec.categories("@dangerous")
                 .check(KeyspaceCommands::checkFlushOptions)
                 .tips("request_policy:all_shards", "response_policy:all_succeeded")
+                .flags("audit")
                 .help("Deletes the keys of the selected database.", "[ASYNC|SYNC]"));
     }
 

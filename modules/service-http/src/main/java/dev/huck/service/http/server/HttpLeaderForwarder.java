@@ -21,8 +21,8 @@ import javax.net.ssl.SSLContext;
  * and connection.
  */
 final class HttpLeaderForwarder {
-    /** This header marks a forwarded request, which is never forwarded again. */
-    private static final String FORWARDED_HEADER = "huck-passed-on";
+    /** This header marks a forwarded request, which is never forwarded again. Its value is the client's address. */
+    static final String FORWARDED_HEADER = "huck-passed-on";
 
     private static final int MISDIRECTED = 421;
     private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
@@ -44,17 +44,17 @@ final class HttpLeaderForwarder {
         if (leader.isEmpty()) {
             return CompletableFuture.completedFuture(notExecuted("no leader is known"));
         }
-        return CompletableFuture.supplyAsync(() -> forward(request, leader.get(), connection.tlsToMembers()), task -> {
+        return CompletableFuture.supplyAsync(() -> forward(request, leader.get(), connection), task -> {
             Thread thread = new Thread(task, "huck-relay");
             thread.setDaemon(true);
             thread.start();
         });
     }
 
-    private static Response forward(IncomingHttpRequest request, String leader, Optional<SSLContext> tls) {
+    private static Response forward(IncomingHttpRequest request, String leader, ByteConnection connection) {
         HttpURLConnection http;
         try {
-            http = connect(request, leader, tls);
+            http = connect(request, leader, connection);
         } catch (IOException e) {
             return notExecuted("the leader " + leader + " can't be reached: " + e.getMessage());
         }
@@ -81,8 +81,9 @@ final class HttpLeaderForwarder {
         }
     }
 
-    private static HttpURLConnection connect(IncomingHttpRequest request, String leader, Optional<SSLContext> tls)
+    private static HttpURLConnection connect(IncomingHttpRequest request, String leader, ByteConnection connection)
             throws IOException {
+        Optional<SSLContext> tls = connection.tlsToMembers();
         URI uri = URI.create((tls.isPresent() ? "https://" : "http://")
                 + leader
                 + request.head().uri());
@@ -92,7 +93,7 @@ final class HttpLeaderForwarder {
         for (String name : List.of("authorization", "content-type")) {
             request.header(name).ifPresent(value -> http.setRequestProperty(name, value));
         }
-        http.setRequestProperty(FORWARDED_HEADER, "1");
+        http.setRequestProperty(FORWARDED_HEADER, connection.remote());
         http.setRequestProperty("connection", "close");
         http.setInstanceFollowRedirects(false);
         http.setConnectTimeout(CONNECT_TIMEOUT_MILLIS);

@@ -3,6 +3,7 @@ package dev.huck.service.http.server;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Node;
+import dev.huck.raft.api.internal.ForwardingAware;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.service.http.Request;
 import dev.huck.service.http.Resource;
@@ -173,6 +174,9 @@ final class IncomingHttpRequest implements Request {
 
     @Override
     public CompletionStage<Response> atLeader(Command command, Response done) {
+        if (client() instanceof ForwardingAware client) {
+            client.setForwardedFor(header(HttpLeaderForwarder.FORWARDED_HEADER).orElse(""));
+        }
         return client().ask(command)
                 .thenCompose(answer -> answer.result().isError()
                         ? HttpLeaderForwarder.forwardIfNotLeader(Response.error(answer), this, connection)

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A sink that turns replies into {@link Result}s. Replies are stored flat, so that they can be rewound, and converted
@@ -28,6 +29,7 @@ public final class ReplyResultCollector implements ReplySink {
     private int start;
     private long replyBytes;
     private long missingElements;
+    private @Nullable String lastError;
 
     public ReplyResultCollector() {
         this(Long.MAX_VALUE);
@@ -144,6 +146,9 @@ public final class ReplyResultCollector implements ReplySink {
         if (missingElements == 0) {
             start = written.size();
             replyBytes = 0;
+            lastError = item instanceof StateMachineError failure
+                    ? failure.error.message()
+                    : item instanceof Result.Error error ? error.message() : null;
         }
         missingElements =
                 Math.max(1, missingElements) - 1 + (item instanceof AggregateHeader header ? header.elements : 0);
@@ -156,6 +161,11 @@ public final class ReplyResultCollector implements ReplySink {
         if (missingElements == 0) {
             store(new Result.Error(ExactlyOneReplyGuard.TOO_LONG), 0);
         }
+    }
+
+    @Override
+    public @Nullable String lastError() {
+        return lastError;
     }
 
     @Override

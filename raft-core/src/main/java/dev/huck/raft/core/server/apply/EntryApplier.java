@@ -151,6 +151,10 @@ final class EntryApplier implements EntryExecutor.Listener {
             writes.run(call, context);
             times.pause();
         }
+        if (context.observer().hasAuditedCommands()) {
+            context.observer()
+                    .audit(operation instanceof QueuedWrite write ? write.actor : writes.actorOfRelayed(call));
+        }
         completedCommands = ordinal + 1;
     }
 

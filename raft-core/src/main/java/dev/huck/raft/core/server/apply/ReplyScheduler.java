@@ -22,6 +22,7 @@ import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationState;
 import dev.huck.raft.core.server.queue.QueuedClientCommand.Tracking;
 import dev.huck.raft.core.server.queue.QueuedLocalCommand;
 import dev.huck.raft.core.server.queue.QueuedRead;
+import dev.huck.raft.core.server.queue.QueuedWrite;
 import dev.huck.raft.core.server.queue.ReplyDeliveryListener;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.util.function.Consumer;
@@ -69,6 +70,8 @@ public final class ReplyScheduler {
     private final KeyTracker keyTracker;
     private final HeldLeaderReplies<QueuedClientCommand> heldLeaderReplies =
             new HeldLeaderReplies<>(QueuedClientCommand::isDecided);
+
+    private final RelayedWrites relayedWrites = new RelayedWrites();
 
     private long unflushed;
     /** The reply bytes flushed in the current batch. */
@@ -189,6 +192,9 @@ public final class ReplyScheduler {
             if (operation.tracking == Tracking.CACHEABLE && !operation.holdsBackLater && !ReplyCodec.isError(reply)) {
                 keyTracker.onUntrackedReply(operation);
             }
+            if (operation instanceof QueuedWrite write && index > state.index()) {
+                relayedWrites.add(write, index);
+            }
             operation.index = index;
             operation.recorded = recorded;
             touch(replies);
@@ -206,6 +212,10 @@ public final class ReplyScheduler {
                 pop(replies);
             }
         }
+    }
+
+    RelayedWrites relayedWrites() {
+        return relayedWrites;
     }
 
     private static boolean isReplyLost(byte[] reply) {
@@ -313,6 +323,7 @@ public final class ReplyScheduler {
             }
         }
         dispatcher.resolveUnanswered();
+        relayedWrites.removeApplied(state.index());
         if (moved || pending.isRecheckDue()) {
             reads.staleness().applied(state.index());
             pending.touchDeferred();

@@ -3,6 +3,7 @@ package dev.huck.raft.core.server.apply;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.engine.reply.RecordedReply;
 import dev.huck.raft.core.model.entry.EntryCommandReader;
+import dev.huck.raft.core.platform.logging.AuditLog.Actor;
 import dev.huck.raft.core.server.blocking.BlockedClients;
 import dev.huck.raft.core.server.blocking.BlockedCommandWaker;
 import dev.huck.raft.core.server.blocking.DeliveryAckSender;
@@ -98,6 +99,12 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
             replyScheduler.touch(replies); // The client may have disconnected already.
         }
         return true;
+    }
+
+    /** Returns who has sent a forwarded write that the leader has already answered; null for any other write. */
+    @Nullable
+    Actor actorOfRelayed(EntryCommandReader call) {
+        return replyScheduler.relayedWrites().actorOf(call.origin());
     }
 
     /** Runs a committed command for which no client on this node awaits a reply. */

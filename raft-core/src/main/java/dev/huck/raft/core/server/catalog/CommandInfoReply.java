@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class CommandInfoReply {
     /** Command flags that are left out of the reply, because Redis clients do not know them. */
     private static final Set<String> INTERNAL_FLAGS = Set.of(
+            "audit",
             "channel_first",
             "channels_only",
             "may_grow",

@@ -73,6 +73,7 @@ final class AclCommands {
                 this::categories);
         table.add(
                 admin("deluser", Arity.atLeast(2))
+                        .flags("audit")
                         .help("Removes users, and disconnects their clients.", "username", "[username ...]"),
                 this::deleteUsers);
         add(
@@ -100,6 +101,7 @@ final class AclCommands {
                         AclReplies.list(client.context().authenticator().users(), reply));
         table.add(
                 admin("load", Arity.arity(1))
+                        .flags("audit")
                         .help("Replaces the users of the cluster by those of the file users.acl of this node."),
                 (client, command) -> file.load(client, command, knownCommandNames(client)));
         add(
@@ -111,6 +113,7 @@ final class AclCommands {
                 admin("save", Arity.arity(1)).help("Writes the users to the file users.acl of this node."), file::save);
         table.add(
                 admin("setuser", Arity.atLeast(2))
+                        .flags("audit")
                         .help("Creates a user, or changes its rules.", "username", "[rule ...]"),
                 this::setUser);
         add(table, admin("users", Arity.arity(1)).help("Returns the names of all users."), (client, command, reply) -> {

@@ -19,6 +19,7 @@ import dev.huck.raft.core.engine.reply.ReplyResultCollector;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.platform.logging.AuditLog;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.server.acl.UnsupportedRedisCommands;
@@ -72,6 +73,8 @@ public final class BuiltInCommands implements BuiltInCommandTable {
     private volatile Set<String> overridden = Set.of();
 
     private volatile Map<String, UnaryOperator<Command>> groupCommands = Map.of();
+
+    private volatile Set<String> auditedNames = Set.of();
 
     private final List<CommandSpec> transportCommands;
     private final CommandCatalog transports;
@@ -185,6 +188,11 @@ public final class BuiltInCommands implements BuiltInCommandTable {
     }
 
     @Override
+    public boolean mayBeAudited(String name) {
+        return auditedNames.contains(name);
+    }
+
+    @Override
     public boolean servesWhileFull(Command command) {
         return commands.hasFlag(command.name(), "while_full");
     }
@@ -239,6 +247,10 @@ public final class BuiltInCommands implements BuiltInCommandTable {
                         : overriddenNames(name, declared))
                 .collect(Collectors.toUnmodifiableSet());
         refuseClashes(declared);
+        auditedNames = Stream.concat(commands.specs().stream(), declared.stream())
+                .filter(AuditLog::isAudited)
+                .map(BuiltInCommands::firstWord)
+                .collect(Collectors.toCollection(HashSet::new));
         groupCommands = Map.copyOf(machine.groupCommands());
         List<String> shadowedCommands = declared.isEmpty() ? shadowedCommands(machine) : List.of();
         if (!shadowedCommands.isEmpty()) {

@@ -98,6 +98,7 @@ final class ConfigCommands {
                 this::get);
         table.add(
                 spec("set", Arity.atLeast(3))
+                        .flags("audit")
                         .help("Changes settings until the node stops: all of them, or none.", "name value ..."),
                 this::set);
         table.add(

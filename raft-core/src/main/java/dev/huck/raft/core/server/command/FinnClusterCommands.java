@@ -29,17 +29,20 @@ final class FinnClusterCommands {
     void declare(CommandRegistry.Builder<BuiltInCommandHandler> table) {
         table.add(
                 admin("raftaddpeer", Arity.arity(1, 2))
+                        .flags("audit")
                         .help(
                                 "Adds a node to the cluster; answers when it is a voter or learner.",
                                 "address",
                                 "[LEARNER]"),
                 this::addPeer);
         table.add(
-                admin("raftremovepeer", Arity.arity(1)).help("Removes a node from the cluster.", "address"),
+                admin("raftremovepeer", Arity.arity(1))
+                        .flags("audit")
+                        .help("Removes a node from the cluster.", "address"),
                 (client, command) ->
                         okWhenDone(same -> remove(client, command.string(0))).submit(client, command));
         table.add(
-                admin("raftsnapshot", Arity.arity(0)).help("Takes a snapshot now."),
+                admin("raftsnapshot", Arity.arity(0)).flags("audit").help("Takes a snapshot now."),
                 okWhenDone(command -> cluster.snapshot()));
         table.add(
                 admin("raftshrinklog", Arity.arity(0))

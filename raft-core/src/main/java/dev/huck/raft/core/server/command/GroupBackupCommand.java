@@ -18,7 +18,7 @@ public final class GroupBackupCommand {
 
     static void declare(Writer writer, CommandRegistry.Builder<BuiltInCommandHandler> table) {
         table.add(
-                CommandSpec.of("raft|group|backup", Arity.arity(2), "admin")
+                CommandSpec.of("raft|group|backup", Arity.arity(2), "admin", "audit")
                         .help(
                                 "Writes a backup of every group to a new folder on this node's machine, and returns its path."),
                 (client, command) -> {

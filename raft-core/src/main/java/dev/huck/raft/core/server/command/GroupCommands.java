@@ -97,7 +97,7 @@ final class GroupCommands {
     }
 
     private static CommandSpec admin(String subcommand, Arity arity) {
-        return spec(subcommand, arity).flags("admin");
+        return spec(subcommand, arity).flags("admin", "audit");
     }
 
     private static Groups groupsOf(GroupChannel client) {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * @param word the keyword that begins the step
  * @param effect adds the step, with its argument values, to a membership change
  */
-record MembershipStepSyntax(
+public record MembershipStepSyntax(
         String word, String help, BiConsumer<MembershipChange.Builder, List<String>> effect, List<String> arguments) {
     static final List<MembershipStepSyntax> ALL = List.of(
             new MembershipStepSyntax(
@@ -65,7 +65,7 @@ record MembershipStepSyntax(
     CommandSpec spec() {
         String[] syntax =
                 Stream.concat(arguments.stream(), Stream.of("[step ...]")).toArray(String[]::new);
-        return CommandSpec.of("raft|" + word, Arity.atLeast(1 + arguments.size()), "admin")
+        return CommandSpec.of("raft|" + word, Arity.atLeast(1 + arguments.size()), "admin", "audit")
                 .help(help, syntax);
     }
 
@@ -93,6 +93,25 @@ record MembershipStepSyntax(
         } catch (IllegalStateException nothing) {
             throw new CommandException("ERR IF needs a change. Try RAFT HELP.");
         }
+    }
+
+    /** Returns the {@code RAFT} command for a change. */
+    public static Command format(MembershipChange change) {
+        List<Object> words = new ArrayList<>();
+        change.basis().ifPresent(index -> words.addAll(List.of("IF", index)));
+        for (MembershipChange.Step step : change.steps()) {
+            words.add(
+                    switch (step.kind()) {
+                        case ADD_VOTER -> "ADD";
+                        case ADD_LEARNER -> "LEARNER";
+                        case REMOVE, PROMOTE, DEMOTE, MOVE -> step.kind().name();
+                    });
+            Stream.of(step.member(), step.address())
+                    .filter(word -> !word.isEmpty())
+                    .distinct()
+                    .forEach(words::add);
+        }
+        return Command.of("raft", words.toArray());
     }
 
     private static MembershipStepSyntax named(Command command, int argument) {

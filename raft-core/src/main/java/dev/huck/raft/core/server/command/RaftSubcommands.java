@@ -38,7 +38,7 @@ final class RaftSubcommands {
         }
         table.add(
                 spec("transfer", Arity.arity(1, 2))
-                        .flags("admin")
+                        .flags("admin", "audit")
                         .help(
                                 "Transfers leadership to this voter, or to the most up-to-date one; answers when done.",
                                 "[member]"),

@@ -55,7 +55,7 @@ final class SnapshotCommands {
     void declare(CommandRegistry.Builder<BuiltInCommandHandler> table) {
         table.container("raft|snapshot", "Takes snapshots, and returns them as backups.");
         table.add(
-                CommandSpec.of("raft|snapshot|now", Arity.arity(2), "admin")
+                CommandSpec.of("raft|snapshot|now", Arity.arity(2), "admin", "audit")
                         .help("Returns the id, size and time of a snapshot that has all acknowledged writes."),
                 (client, command) -> client.answerLater(
                         () -> client.runner()
@@ -96,15 +96,18 @@ final class SnapshotCommands {
     void declareSave(CommandRegistry.Builder<BuiltInCommandHandler> table) {
         table.add(
                 CommandSpec.of("save", Arity.arity(0), "admin", "noscript", "no_async_loading", "no_multi")
+                        .flags("audit")
                         .help("Takes a snapshot, unless the newest one is up to date."),
                 (client, command) ->
                         client.answerLater(() -> upToDateSnapshot().thenApply(newest -> Reply::ok), command));
         table.add(
                 CommandSpec.of("bgsave", Arity.arity(0, 1), "admin", "noscript", "no_async_loading")
+                        .flags("audit")
                         .help("Begins to take a snapshot, and does not wait for it.", "[SCHEDULE]"),
                 inBackground("Background saving started"));
         table.add(
                 CommandSpec.of("bgrewriteaof", Arity.arity(0), "admin", "noscript", "no_async_loading")
+                        .flags("audit")
                         .help("Like BGSAVE: a snapshot lets the log become shorter."),
                 inBackground("Background append only file rewriting started"));
         table.add(

@@ -45,7 +45,7 @@ final class UhahaClusterCommands {
                 CommandSpec.of("raft|server|list", Arity.arity(2)).help("Returns the members."),
                 BuiltInCommandHandler.answer((command, reply) -> list(reply)));
         table.add(
-                CommandSpec.of("raft|server|add", Arity.arity(4, 5), "admin")
+                CommandSpec.of("raft|server|add", Arity.arity(4, 5), "admin", "audit")
                         .help(
                                 "Adds a running node that has no data; it keeps its own id. Answers when it is a"
                                         + " voter or learner.",
@@ -64,7 +64,8 @@ final class UhahaClusterCommands {
             String help,
             BiFunction<MembershipChange.Builder, String, MembershipChange.Builder> step) {
         table.add(
-                CommandSpec.of("raft|server|" + name, Arity.arity(3), "admin").help(help, "member"),
+                CommandSpec.of("raft|server|" + name, Arity.arity(3), "admin", "audit")
+                        .help(help, "member"),
                 (client, command) -> {
                     MembershipChange change = step.apply(MembershipChange.builder(), requireNonEmpty(command, 2))
                             .build();

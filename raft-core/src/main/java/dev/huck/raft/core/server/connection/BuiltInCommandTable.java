@@ -13,6 +13,9 @@ public interface BuiltInCommandTable {
     /** Looks a command up among the commands of the node and its transport. Thread-safe. */
     CommandLookup lookUp(Command command);
 
+    /** Whether a command of this name, or a subcommand of it, has the flag {@code audit}, here or in the state machine. Thread-safe. */
+    boolean mayBeAudited(String name);
+
     /**
      * Submits a command that {@link #lookUp} has found to be built in.
      *

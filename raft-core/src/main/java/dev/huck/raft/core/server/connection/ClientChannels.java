@@ -23,6 +23,18 @@ public interface ClientChannels {
     /** Writes to the client's own connection, in order with the client's commands. */
     void reply(Consumer<ReplySink> respond, ConnectionSettings settings);
 
+    /** Learns what has become of a command. Any thread may call its methods. */
+    interface ReplyObserver {
+        /** Receives the group that the client had selected for the command. */
+        void onGroup(String group);
+
+        /** @param error null unless the reply is an error */
+        void onReply(@Nullable String error);
+    }
+
+    /** Reports the reply to the command that was just submitted, unless the client leaves first. */
+    void observeReply(ReplyObserver observer, ConnectionSettings settings);
+
     /** Delays all further replies. */
     void pause(long nanos);
 

@@ -15,6 +15,9 @@ import dev.huck.raft.api.spi.Session;
 import dev.huck.raft.api.spi.SessionDetails;
 import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.raft.core.engine.ConnectionMemoryView;
+import dev.huck.raft.core.model.entry.SessionTag;
+import dev.huck.raft.core.platform.logging.AuditLog;
+import dev.huck.raft.core.platform.logging.AuditLog.Actor;
 import dev.huck.raft.core.server.acl.AclUser;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.acl.Latin1Strings;
@@ -54,6 +57,12 @@ public final class ClientSession
     private volatile String selectedGroup;
     private int unflushedCommands;
 
+    /** Null until the client's first audited command. */
+    private @Nullable SessionAudit audit;
+
+    private volatile boolean isAudited;
+    private volatile String forwardedFor = "";
+
     /**
      * Whether the commands that the router has accepted leave the client in {@code MULTI}. Those commands may still be
      * delayed, or on their way to another node. Without a router, the state machine sees each command at once and is asked.
@@ -82,6 +91,7 @@ public final class ClientSession
         this.channels = home;
         this.routers = kind == ClientKind.EXTERNAL && context.group() instanceof RouterFactory factory ? factory : null;
         this.selectedGroup = context.group().name();
+        this.isAudited = kind == ClientKind.EXTERNAL;
         if (principal != null) {
             context.connections().register(this);
         }
@@ -157,7 +167,39 @@ public final class ClientSession
         if (ReadOptionsSyntax.isChange(command)) {
             changeReadOptions(command);
         }
+        ClientChannels.ReplyObserver observer = context.commands().mayBeAudited(command.name()) ? audit(command) : null;
         to.submit(command, options, settings());
+        if (observer != null) {
+            to.observeReply(observer, settings);
+        }
+    }
+
+    /** Returns the observer that writes the command's audit line; null if the command gets no line. */
+    private ClientChannels.@Nullable ReplyObserver audit(Command sent) {
+        Command command = SessionTag.isTagged(sent) ? SessionTag.carried(sent) : sent;
+        if (!isAudited
+                || !context.commands().mayBeAudited(command.name())
+                || !AuditLog.isAudited(resolver.lookUp(command).spec())) {
+            return null;
+        }
+        if (audit == null) {
+            audit = new SessionAudit();
+        }
+        String user = isTrusted() || !isLoggedIn() ? null : user();
+        return audit.begin(
+                new Actor(user, connection.remote(), forwardedFor, selectedGroup, database()),
+                command,
+                channels instanceof GroupChannel ? home.caller().isInTransaction() : isInTransaction);
+    }
+
+    /** Leaves the audit lines out, for a client that runs a part of another client's command. Thread-safe. */
+    void skipAudit() {
+        isAudited = false;
+    }
+
+    /** Thread-safe. */
+    void setForwardedFor(String address) {
+        forwardedFor = address;
     }
 
     /** The change applies to the next command at once, although a channel confirms it only after the earlier replies. */
@@ -505,6 +547,9 @@ public final class ClientSession
     public void closed() {
         context.connections().unregister(this);
         channels.closed();
+        if (audit != null) {
+            audit.closed();
+        }
     }
 
     @Override

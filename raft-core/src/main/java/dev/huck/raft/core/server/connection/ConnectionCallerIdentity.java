@@ -7,6 +7,7 @@ import dev.huck.raft.api.Result;
 import dev.huck.raft.api.internal.ShardPortClient;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
+import dev.huck.raft.core.platform.logging.AuditLog.Actor;
 import dev.huck.raft.core.server.acl.AclUser;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
@@ -37,6 +38,8 @@ public final class ConnectionCallerIdentity implements Caller, ShardPortClient {
     private volatile @Nullable ConnectionPrincipal principal;
 
     private boolean wasInspected;
+    /** Null until it is needed for the current settings. */
+    private @Nullable Actor actor;
 
     /**
      * Creates the caller for one connection.
@@ -64,6 +67,7 @@ public final class ConnectionCallerIdentity implements Caller, ShardPortClient {
     void use(ConnectionSettings current) {
         if (!current.isSame(settings)) {
             settings = current;
+            actor = null;
             ConnectionPrincipal user = principal;
             ConnectionPrincipal.Login login = current.login();
             if (user != null && login != null) {
@@ -106,6 +110,14 @@ public final class ConnectionCallerIdentity implements Caller, ShardPortClient {
     public String user() {
         ConnectionPrincipal user = principal;
         return user == null ? AclUser.DEFAULT : user.displayName();
+    }
+
+    /** Returns the client as the audit log names it. */
+    Actor actor() {
+        if (actor == null) {
+            actor = new Actor(principal == null ? null : user(), connection.remote(), "", group, settings.database());
+        }
+        return actor;
     }
 
     /** Returns the client's user if group rules restrict that user; otherwise null. */

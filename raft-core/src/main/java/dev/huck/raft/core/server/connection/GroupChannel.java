@@ -354,6 +354,11 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
         using(settings).reply(respond);
     }
 
+    @Override
+    public void observeReply(ReplyObserver observer, ConnectionSettings settings) {
+        reply(sink -> observer.onReply(sink.lastError()));
+    }
+
     /** Queues a reply that needs no memory, after the replies to earlier commands. */
     public void reply(Consumer<ReplySink> respond) {
         pipeline.reply(respond);

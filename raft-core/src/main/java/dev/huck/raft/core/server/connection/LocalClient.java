@@ -7,6 +7,7 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.internal.DeadlockCheckedFuture;
+import dev.huck.raft.api.internal.ForwardingAware;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * An in-process client: a connection that returns replies as values. A lock serializes the sending threads. Futures are
  * completed outside the lock, because their callbacks may send further commands.
  */
-public final class LocalClient implements InternalClient {
+public final class LocalClient implements InternalClient, ForwardingAware {
     /** Without a limit, a long reply would fill the heap, and any thread could then fail. */
     private static final long MAX_REPLY_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
@@ -287,6 +288,19 @@ public final class LocalClient implements InternalClient {
             local.session.select(group);
         }
         return client;
+    }
+
+    /** Makes a new in-process client write no audit lines, because it runs parts of a command that has its own line. */
+    public static Client withoutAudit(Client client) {
+        if (client instanceof LocalClient local) {
+            local.session.skipAudit();
+        }
+        return client;
+    }
+
+    @Override
+    public void setForwardedFor(String address) {
+        session.setForwardedFor(address);
     }
 
     /** Runs on the state machine thread, which runs no task until the node has started. */

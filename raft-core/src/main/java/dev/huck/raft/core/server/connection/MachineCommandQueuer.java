@@ -137,6 +137,7 @@ final class MachineCommandQueuer {
         switch (routing.call()) {
             case WRITE -> {
                 QueuedWrite write = new QueuedWrite(replies, whole, routing.responder());
+                write.actor = replies.term == 0 ? caller.actor() : null;
                 if (routing.mayBlock()) {
                     write.blocking().setRank(QueuedWrite.LAST_RANK);
                 }

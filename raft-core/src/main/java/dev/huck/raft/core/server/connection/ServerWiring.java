@@ -92,7 +92,7 @@ public final class ServerWiring implements ConnectedClients {
                 pubSub,
                 command -> commands.lookUp(command).spec());
         this.runner = new StateMachineRunner(state, shared, this);
-        state.observer().reportTo(counters, this::specOf, this::monitorScript);
+        state.observer().reportTo(counters, this::specOf, commands::mayBeAudited, this::monitorScript);
     }
 
     private @Nullable CommandSpec specOf(Command command) {

@@ -2,10 +2,14 @@ package dev.huck.raft.core.server.queue;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Responder;
+import dev.huck.raft.core.platform.logging.AuditLog.Actor;
 import org.jspecify.annotations.Nullable;
 
 /** An operation that needs a committed log entry. */
 public final class QueuedWrite extends QueuedClientCommand {
+    /** Who has sent the write, for the audit lines of its nested commands; null for the client of a follower. */
+    public @Nullable Actor actor;
+
     private @Nullable Responder<Object> responder;
     private boolean isOutcomeUnknown;
 
