@@ -62,6 +62,9 @@ public final class RaftNode extends AbstractNode {
     /** Allocated in advance, because the heap may be full when the node has to stop. */
     private final Consumer<@Nullable HuckException> release = this::release;
 
+    /** Whether {@link #open} has completed the node. Its threads run, and may fail, before that. */
+    private volatile boolean isOpen;
+
     /** Opens the data directory, recovers the node's state and starts the node. */
     public static RaftNode open(NodeEnvironment environment, Options options, Supplier<? extends Machine> supplier) {
         return open(environment, options, supplier, null);
@@ -120,6 +123,11 @@ public final class RaftNode extends AbstractNode {
             node.start();
             if (replica == null) {
                 node.startGroups();
+            }
+            node.isOpen = true;
+            Throwable early = node.failure();
+            if (early != null) {
+                node.abort(early);
             }
             return node;
         } catch (IOException e) {
@@ -317,6 +325,9 @@ public final class RaftNode extends AbstractNode {
 
     @Override
     protected void abort(Throwable cause) {
+        if (!isOpen) {
+            return;
+        }
         logFailure(cause);
         loop.execute(this::stop);
         if (groupHost().beginStopping()) {

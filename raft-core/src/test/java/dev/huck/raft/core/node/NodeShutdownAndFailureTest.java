@@ -38,6 +38,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -120,6 +121,44 @@ class NodeShutdownAndFailureTest {
         assertFalse(isMarkedClean(world));
         String reported = answer.toCompletableFuture().get(10, TimeUnit.SECONDS).toString();
         assertTrue(reported.contains("UNKNOWN"), reported);
+    }
+
+    /** A joining node's first task for the log thread is to change from its own durability to the default. */
+    @Test
+    void logThreadThatFailsWhileTheNodeIsConstructedStopsTheNode() {
+        CompletableFuture<EventThread> logThread = new CompletableFuture<>();
+        NodeTestEnvironment world =
+                new NodeTestEnvironment(store -> new DelegatingLogStore(store) {
+                    @Override
+                    public void sync() throws IOException {
+                        if (logThread.isDone()) {
+                            throw new IOException("planned");
+                        }
+                        super.sync();
+                    }
+                }) {
+                    @Override
+                    public EventThread newThread(String name) {
+                        EventThread thread = super.newThread(name);
+                        if (name.equals("log")) {
+                            logThread.complete(thread);
+                        }
+                        return thread;
+                    }
+
+                    /** The constructor calls this method after it has posted that task. */
+                    @Override
+                    public RandomGenerator random() {
+                        if (logThread.isDone()) {
+                            CompletableFuture.runAsync(() -> {}, logThread.join()::execute)
+                                    .join();
+                        }
+                        return super.random();
+                    }
+                };
+        RaftNode node = world.open(Options.builder().join("127.0.0.1:2").durability(Durability.LOW));
+        HuckException stopped = assertThrows(HuckException.class, node::awaitClose);
+        assertTrue(String.valueOf(stopped.getMessage()).contains("planned"), stopped.getMessage());
     }
 
     @Test
