@@ -41,14 +41,19 @@ final class GroupRuntime {
     final MemoryAgent memory;
 
     private final GroupNode node;
+    private final Runnable onChange;
     private final Map<String, Optional<Machine>> prototypes = new ConcurrentHashMap<>();
 
     /** The default group's status as of the last pass, which has the nodes' addresses. */
     private volatile NodeStatus cluster;
 
+    /** The number of replicas that were replaying their logs in the last pass. Used on the thread for groups. */
+    private int replayingCount;
+
     /** @param onChange called when the best way to reach a group may have changed */
     GroupRuntime(GroupNode node, Groups groups, Runnable onChange) {
         this.node = node;
+        this.onChange = onChange;
         this.cluster = node.home().node().status();
         this.thread = node.environment().newThread("groups");
         this.pools = new SharedThreadPools(node.environment(), node.options().heartbeat());
@@ -79,6 +84,24 @@ final class GroupRuntime {
         cluster = node.home().node().status();
         admin.check(directory);
         memory.reconcile();
+        prepareLinksDuringReplay(directory);
+    }
+
+    /** Opens links before the first client needs them, and brings the clients back to each replica that has replayed its log. */
+    private void prepareLinksDuringReplay(GroupDirectory directory) {
+        List<GroupRecord> replaying =
+                directory.groups().values().stream().filter(this::isReplaying).toList();
+        replaying.forEach(group -> linkToVoter(group, Set.of()));
+        if (replaying.size() != replayingCount) {
+            replayingCount = replaying.size();
+            onChange.run();
+        }
+    }
+
+    /** Whether this node's replica has yet to apply the entries that it had at its start. Its clients would wait for that. */
+    private boolean isReplaying(GroupRecord group) {
+        RunningReplica replica = registry.get(group.id());
+        return replica != null && replica.runner().startup().versionInUse() == 0;
     }
 
     /** Returns none until the node knows all its replicas and their sizes. */
@@ -110,9 +133,13 @@ final class GroupRuntime {
     @Nullable
     GroupEndpoint endpoint(GroupRecord group, Set<GroupEndpoint> refused) {
         GroupEndpoint local = registry.endpoint(group.id());
-        if (local != null && !refused.contains(local)) {
-            return local;
-        }
+        boolean isUsable = local != null && !refused.contains(local);
+        GroupEndpoint remote = isUsable && !isReplaying(group) ? null : linkToVoter(group, refused);
+        return remote == null && isUsable ? local : remote;
+    }
+
+    /** Returns the open link to the group's leader, or else to another voter; begins to open the links that are missing. */
+    private @Nullable GroupEndpoint linkToVoter(GroupRecord group, Set<GroupEndpoint> refused) {
         NodeStatus status = cluster;
         List<String> voters = group.voters();
         GroupEndpoint best = null;

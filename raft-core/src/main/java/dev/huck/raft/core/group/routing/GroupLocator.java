@@ -33,7 +33,7 @@ public interface GroupLocator {
     long version();
 
     /**
-     * Returns the best way to reach a group: this node's replica, else the relay to the leader, else the relay to another
+     * Returns the best way to reach a group: this node's replica once it has replayed its log, else the relay to the leader, else the relay to another
      * replica.
      *
      * @param refused the endpoints that have refused the group

@@ -62,6 +62,9 @@ public final class GroupRoute {
 
     private @Nullable GroupRoute successor;
     private long seenVersion;
+    /** When this route learned its group's id. Before that, it could not look for a replica. */
+    private long resolvedAt;
+
     private boolean isResolving;
     private boolean isRetryScheduled;
     private int retries;
@@ -76,6 +79,7 @@ public final class GroupRoute {
         this.output = context.output();
         this.name = name;
         this.id = id;
+        this.resolvedAt = context.now();
     }
 
     /** Returns a route whose commands wait until the shard has been created. */
@@ -241,7 +245,9 @@ public final class GroupRoute {
             disconnect();
         }
         if (best == null) {
-            waitForGroup(context.locator().waitNanos());
+            long timeout = context.locator().waitNanos();
+            // A restarted node may have used up the timeout to replay its log, and begins to open its links only now.
+            waitForGroup(context.now() - resolvedAt > timeout ? timeout : Long.MAX_VALUE);
             return null;
         }
         Link opened = new Link(best);
@@ -261,6 +267,7 @@ public final class GroupRoute {
                 waitForGroup(CREATION_WAIT_FACTOR * context.locator().waitNanos());
             } else if (id != ready.id()) {
                 id = ready.id();
+                resolvedAt = context.now();
                 seenIndex = 0; // A restored shard has another log.
             }
             return ready;
@@ -298,6 +305,7 @@ public final class GroupRoute {
                     isResolving = false;
                     if (failure == null) {
                         id = group.id();
+                        resolvedAt = context.now();
                         prototype = null;
                     } else {
                         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
