@@ -12,6 +12,7 @@ import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.LeaseAware;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.RecreationAware;
@@ -24,6 +25,7 @@ import dev.huck.server.HuckServer;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +34,7 @@ import java.util.UUID;
 import java.util.function.UnaryOperator;
 
 /** The state machine of the coordination service. It only combines the features: the tree and the locks. */
-public final class Coordinator implements Machine, RecreationAware, UnescapedErrors {
+public final class Coordinator implements Machine, LeaseAware, RecreationAware, UnescapedErrors {
     /** The format version of the whole snapshot. Each feature's section has a format version of its own. */
     private static final int FORMAT = 1;
 
@@ -57,7 +59,7 @@ public final class Coordinator implements Machine, RecreationAware, UnescapedErr
                         },
                         spec -> spec.flags("admin")
                                 .help(
-                                        "Ends all sessions, and continues with tokens and change numbers that were never used. Runs automatically after --restore and force-config, and in a namespace that is created again."));
+                                        "Ends all sessions, grants no locks until they would have expired, and continues with tokens and change numbers that were never used. Runs automatically after --restore and force-config, and in a namespace that is created again."));
         locks.acl().declare(table);
         commands = table.build();
         locks.acl().setCommandTable(commands);
@@ -182,6 +184,21 @@ public final class Coordinator implements Machine, RecreationAware, UnescapedErr
     @Override
     public Command afterRecreation() {
         return Command.of(AFTER_BACKUP);
+    }
+
+    @Override
+    public Command holdGrants(Duration duration) {
+        return Command.of(LockFeature.HOLD_GRANTS, duration.toSeconds());
+    }
+
+    @Override
+    public Duration maxLease() {
+        return LockFeature.MAX_TTL;
+    }
+
+    @Override
+    public int firstVersionWithHold() {
+        return CommandVersions.GRANT_HOLD;
     }
 
     private CoordinatorFeature feature(String name) throws IOException {

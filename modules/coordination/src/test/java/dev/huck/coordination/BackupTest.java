@@ -65,6 +65,9 @@ class BackupTest {
             assertTrue(changes.startsWith("GONE "), changes);
             String ofKey = CoordinatorShell.text(ask(client, "CHANGES", before.change, "PATH", "/state"));
             assertTrue(ofKey.startsWith("GONE "), ofKey);
+            String refusal = CoordinatorShell.text(ask(client, "LOCK", "ACQUIRE", "/job"));
+            assertTrue(refusal.matches("BUSY .* for 3(600|59\\d) more seconds.*"), refusal);
+            ask(client, "HOLD-GRANTS", 0).orThrow();
             IssuedNumbers after = IssuedNumbers.by(client);
             assertTrue(after.token > before.token && after.change > before.change, before + " and then " + after);
             return after;

@@ -15,8 +15,11 @@ public final class CommandVersions {
     /** The version that checks the right to a session when a write is applied, and adds format 2 of the locks' snapshot. */
     public static final int SESSION_OWNERS = 3;
 
+    /** The version that grants no locks for a while after a restore, and adds format 3 of the locks' snapshot. */
+    public static final int GRANT_HOLD = 4;
+
     /** The versions that this build supports. */
-    public static final VersionRange SUPPORTED = new VersionRange(1, SESSION_OWNERS);
+    public static final VersionRange SUPPORTED = new VersionRange(1, GRANT_HOLD);
 
     private CommandVersions() {}
 

@@ -1,5 +1,6 @@
 package dev.huck.coordination.lock;
 
+import dev.huck.coordination.feature.CommandVersions;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
@@ -40,6 +41,10 @@ final class LockAcquireCommands {
         }
         if (claim == null) {
             locks.requireCapacity();
+            locks.hold.requireGrants(request.kind);
+            if (context.version() >= CommandVersions.GRANT_HOLD && !request.kind.isBarrier()) {
+                locks.hold.recordClaim(session.ttl);
+            }
             claim = new LockClaim(
                     primitive, session, request.holder(), request.isShared, request.permits, request.value);
             locks.add(claim, request.request);
@@ -157,6 +162,7 @@ final class LockAcquireCommands {
         }
         locks.requireCapacity();
         locks.requireSessionCapacity();
+        locks.hold.requireGrants(request.kind);
         return locks.open(request.implicitSession, request.label == null ? "" : request.label, request.ttl, true);
     }
 

@@ -13,7 +13,7 @@ final class LockArguments {
 
     private static final long SECOND = 1_000_000_000L;
     private static final long MIN_TTL_SECONDS = 5;
-    private static final long MAX_TTL_SECONDS = 3_600;
+    static final long MAX_TTL_SECONDS = 3_600;
 
     private LockArguments() {}
 
@@ -48,6 +48,11 @@ final class LockArguments {
 
     static long ttl(Command command, int argument) {
         return between(command, argument, "TTL", MIN_TTL_SECONDS, MAX_TTL_SECONDS) * SECOND;
+    }
+
+    /** Parses the length of a hold in seconds, and returns it in nanoseconds. */
+    static long hold(Command command, int argument) {
+        return between(command, argument, "the number of seconds", 0, MAX_TTL_SECONDS) * SECOND;
     }
 
     private static long between(Command command, int argument, String what, long min, long max) {

@@ -9,8 +9,10 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
 import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -60,6 +62,12 @@ final class LockCommandTable {
                 arity(1),
                 (context, command, reply) -> sessions.list(reply),
                 spec -> spec.help("Shows all sessions."));
+
+        table.write(LockFeature.HOLD_GRANTS, arity(1), withExpiry(this::holdGrants), spec -> spec.flags("admin")
+                .help(
+                        "Grants no new locks for at least some time; 0 ends a hold. Returns for how many seconds clients may rely on earlier locks.",
+                        "seconds")
+                .check(command -> LockArguments.hold(command, 0)));
 
         table.container("lock", "One holder at a time, or several that share.");
         acquire(
@@ -126,6 +134,16 @@ final class LockCommandTable {
         await(table, "barrier|leave", "Leaves, and waits until all that entered together have left.", claims::leave);
         declareCommonCommands(
                 table, "barrier", SynchronizationPrimitiveKind.DOUBLE_BARRIER, SynchronizationPrimitiveKind.BARRIER);
+    }
+
+    private void holdGrants(WriteContext context, Command command, Reply reply) {
+        long nanos = LockArguments.hold(command, 0);
+        reply.integer(Math.max(locks.hold.secondsLeft(), TimeUnit.NANOSECONDS.toSeconds(locks.longestTtlOfClaims())));
+        if (nanos == 0) {
+            locks.hold.lift();
+        } else {
+            locks.hold.holdAtLeast(nanos);
+        }
     }
 
     /** Declares the command's path as its key, so that ACL key patterns apply to it. */

@@ -1,5 +1,6 @@
 package dev.huck.coordination.lock;
 
+import dev.huck.coordination.feature.CommandVersions;
 import dev.huck.coordination.feature.CoordinatorFeature;
 import dev.huck.coordination.feature.SessionKeys;
 import dev.huck.raft.api.Caller;
@@ -9,6 +10,7 @@ import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.WriteContext;
 import java.io.DataInput;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.UUID;
@@ -16,6 +18,12 @@ import java.util.function.Supplier;
 
 /** The feature that provides locks, elections, semaphores and barriers, and the sessions that hold them. */
 public final class LockFeature implements CoordinatorFeature {
+    /** The name of the command that suspends new grants. */
+    public static final String HOLD_GRANTS = "hold-grants";
+
+    /** The longest time to live of a session. */
+    public static final Duration MAX_TTL = Duration.ofSeconds(LockArguments.MAX_TTL_SECONDS);
+
     /** The maximum number of leases that expire in one step, so that other commands are not delayed for long. */
     static final int MAX_EXPIRED_PER_BATCH = 1_000;
 
@@ -63,6 +71,9 @@ public final class LockFeature implements CoordinatorFeature {
 
     @Override
     public Command complete(Caller caller, Command command) {
+        if (command.name().equals(HOLD_GRANTS)) {
+            CommandVersions.require(caller, CommandVersions.GRANT_HOLD);
+        }
         LockPermissions.check(caller, command, locks.sessions, locks.keys);
         return implicitSessions.complete(caller, command);
     }
@@ -81,6 +92,9 @@ public final class LockFeature implements CoordinatorFeature {
     @Override
     public void afterBackup(WriteContext context) {
         locks.clock.advanceTo(context.nanos());
+        if (context.version() >= CommandVersions.GRANT_HOLD) {
+            locks.hold.holdAtLeast(Math.max(locks.hold.longestTtl(), locks.longestTtlOfClaims()));
+        }
         locks.afterBackup(context.nanos() / 1_000);
         locks.deleteKeysOfEndedSessions(context);
         topics.signal(context);
@@ -127,6 +141,7 @@ public final class LockFeature implements CoordinatorFeature {
         fields.put("sessions", Integer.toString(locks.sessions.all().size()));
         fields.put("locks", Integer.toString(locks.primitives.size()));
         fields.put("lock_claims", Integer.toString(locks.claimCount()));
+        fields.put("grants_held_seconds", Long.toString(locks.hold.secondsLeft()));
         fields.put("last_token", Long.toString(locks.lastToken));
         return fields;
     }

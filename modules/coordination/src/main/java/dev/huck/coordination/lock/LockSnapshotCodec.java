@@ -14,6 +14,8 @@ final class LockSnapshotCodec {
     private static final int FIRST_FORMAT = 1;
     /** Written only if a session has an owner, so that earlier releases can read the snapshots of their versions. */
     private static final int FORMAT_WITH_OWNERS = 2;
+    /** Also has the {@link GrantHold}, which earlier versions never use. */
+    private static final int FORMAT_WITH_HOLD = 3;
 
     private LockSnapshotCodec() {}
 
@@ -32,9 +34,13 @@ final class LockSnapshotCodec {
     }
 
     private static void write(LockState locks, DataOutput out) throws IOException {
-        boolean hasOwners =
-                locks.sessions.all().stream().anyMatch(session -> !session.owner.equals(LockSession.NO_OWNER));
-        out.writeInt(hasOwners ? FORMAT_WITH_OWNERS : FIRST_FORMAT);
+        boolean hasHold = !locks.hold.isUnused();
+        boolean hasOwners = hasHold
+                || locks.sessions.all().stream().anyMatch(session -> !session.owner.equals(LockSession.NO_OWNER));
+        out.writeInt(hasHold ? FORMAT_WITH_HOLD : hasOwners ? FORMAT_WITH_OWNERS : FIRST_FORMAT);
+        if (hasHold) {
+            locks.hold.write(out);
+        }
         locks.clock.write(out);
         out.writeLong(locks.lastToken);
         out.writeInt(locks.sessions.all().size());
@@ -87,9 +93,12 @@ final class LockSnapshotCodec {
     /** Reads exactly the bytes that {@link #copy} wrote. */
     static void read(DataInput in, LockState locks) throws IOException {
         int format = in.readInt();
-        if (format != FIRST_FORMAT && format != FORMAT_WITH_OWNERS) {
+        if (format < FIRST_FORMAT || format > FORMAT_WITH_HOLD) {
             throw new IOException(
-                    "the locks are in format " + format + ", and this version reads up to " + FORMAT_WITH_OWNERS);
+                    "the locks are in format " + format + ", and this version reads up to " + FORMAT_WITH_HOLD);
+        }
+        if (format == FORMAT_WITH_HOLD) {
+            locks.hold.read(in);
         }
         locks.clock.read(in);
         locks.lastToken = in.readLong();

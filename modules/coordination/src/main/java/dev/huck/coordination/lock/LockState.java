@@ -36,6 +36,7 @@ final class LockState {
     private static final long PROBE_INTERVAL_NANOS = 5_000_000_000L;
 
     final LockLeaseClock clock = new LockLeaseClock();
+    final GrantHold hold = new GrantHold(clock);
     final LockSessionIndex sessions = new LockSessionIndex();
     final TreeMap<String, SynchronizationPrimitive> primitives = new TreeMap<>();
     private final TreeSet<LockClaim> claimsWithTimeout = new TreeSet<>(LockClaim.BY_WAIT_DEADLINE);
@@ -131,6 +132,7 @@ final class LockState {
      * @param limit the maximum number of leases, and of waits, to expire in this call, so that other commands can run
      */
     void expire(int limit) {
+        hold.expire();
         // Classify the sessions before ending any, because ending one may grant claims of others and start their
         // probes.
         List<LockSession> expired = new ArrayList<>();
@@ -334,11 +336,20 @@ final class LockState {
         }
     }
 
+    /** Returns the longest time to live of the sessions that hold or wait for something; 0 if there are none. */
+    long longestTtlOfClaims() {
+        return sessions.all().stream()
+                .filter(session -> !session.claims.isEmpty())
+                .mapToLong(session -> session.ttl)
+                .max()
+                .orElse(0);
+    }
+
     /** Returns the replicated time at which a lease or wait may expire next. */
     long nextTick() {
         LockSession first = sessions.first();
         if (first == null) {
-            return Long.MAX_VALUE;
+            return hold.deadline() == LockClaim.NEVER ? Long.MAX_VALUE : clock.nextCheckTime(hold.deadline());
         }
         long waits = claimsWithTimeout.isEmpty() ? LockClaim.NEVER : claimsWithTimeout.first().waitDeadline;
         return clock.nextCheckTime(Math.min(first.deadline, waits));

@@ -3,6 +3,8 @@ package dev.huck.raft.core.backup;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.LeaseAware;
+import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.spi.LogEntry;
@@ -26,7 +28,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.slf4j.Logger;
 
 /**
@@ -106,7 +107,7 @@ public final class BackupRestorer {
                 SnapshotStore snapshots = SnapshotStore.open(disk, Integer.MAX_VALUE)) {
             BackupFile backup = source.check(file);
             SnapshotInfo info = backup.info();
-            Optional<Command> first = source.loadIntoMachine(backup, machines.getEmpty());
+            List<Command> first = load(backup, machines.getEmpty());
             boolean interrupted = origin().equals(id(info));
             if (!interrupted && !snapshots.all().isEmpty()) {
                 throw source.refused("the directory " + options.directory() + " is not empty: choose another");
@@ -118,7 +119,7 @@ public final class BackupRestorer {
                 if (!interrupted && log.last().index() > 0) {
                     throw source.refused("the directory " + options.directory() + " is not empty: choose another");
                 }
-                if (interrupted && log.last().index() > info.position().index() + (first.isPresent() ? 2 : 1)) {
+                if (interrupted && log.last().index() > info.position().index() + (first.isEmpty() ? 1 : 2)) {
                     // The node has run since the restore and then lost its node file; the normal start reports what to
                     // do.
                     return;
@@ -134,9 +135,18 @@ public final class BackupRestorer {
         }
     }
 
+    /** Loads the backup into a state machine, and returns the commands that must precede those of all clients. */
+    private List<Command> load(BackupFile backup, Machine machine) throws IOException {
+        List<Command> first = new ArrayList<>();
+        source.loadIntoMachine(backup, machine).ifPresent(first::add);
+        if (machine instanceof LeaseAware leases && !environment.formerLease().isZero()) {
+            first.add(leases.holdGrants(environment.formerLease()));
+        }
+        return first;
+    }
+
     /** Writes a configuration that makes the node the only voter, and returns the node's new identity. */
-    private NodeRecord write(LogStore log, SnapshotInfo info, String address, Optional<Command> first)
-            throws IOException {
+    private NodeRecord write(LogStore log, SnapshotInfo info, String address, List<Command> first) throws IOException {
         Configuration old = info.configuration();
         long term = info.position().term() + 1;
         long index = info.position().index() + 1;
@@ -159,11 +169,11 @@ public final class BackupRestorer {
         List<LogEntry> entries = new ArrayList<>();
         entries.add(new LogEntry(
                 index, term, LogEntryCodec.withLead(LogEntryCodec.configuration(stamp, alone.at(index)), lead)));
-        first.ifPresent(command -> entries.add(new LogEntry(
-                index + 1,
-                term,
-                LogEntryCodec.withLead(
-                        LogEntryCodec.commands(stamp + 1, environment.random().nextLong(), List.of(command)), lead))));
+        if (!first.isEmpty()) {
+            byte[] commands =
+                    LogEntryCodec.commands(stamp + 1, environment.random().nextLong(), first);
+            entries.add(new LogEntry(index + 1, term, LogEntryCodec.withLead(commands, lead)));
+        }
         log.append(entries);
         log.sync();
         long clusterId = environment.randomId();

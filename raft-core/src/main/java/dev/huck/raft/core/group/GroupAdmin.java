@@ -38,6 +38,7 @@ final class GroupAdmin {
     private final EventThread thread;
     private final DirectoryClient directory;
     private final GroupRestoreAdmin restores;
+    private final LeaseRecorder leases;
     private final ReplicaSupervisor supervisor;
 
     /** The changes in progress, each of which returns whether it has ended. Used on the thread for groups. */
@@ -50,6 +51,7 @@ final class GroupAdmin {
         this.supervisor = supervisor;
         this.restores =
                 new GroupRestoreAdmin(node, directory, supervisor.folders(), supervisor.folderThread()::execute);
+        this.leases = new LeaseRecorder(node, thread, directory);
         this.node = node;
         this.thread = thread;
         this.directory = directory;
@@ -151,7 +153,17 @@ final class GroupAdmin {
     }
 
     CompletionStage<Void> drop(String name) {
-        return run(current -> directory.write(DirectoryCommands.drop(existing(current, name))));
+        return run(current -> remove(current.group(name), false, DirectoryCommands.drop(existing(current, name))));
+    }
+
+    /** Writes a command that drops or replaces a group, if that exists. */
+    private CompletionStage<Long> remove(@Nullable GroupRecord group, boolean hasBackup, Command removal) {
+        return group == null || !leases.mayHaveLeases(group)
+                ? directory.write(removal)
+                : responding()
+                        .thenCompose(responding ->
+                                leases.record(group, responding, hasBackup).thenApply(recorded -> removal))
+                        .thenCompose(directory::write);
     }
 
     CompletionStage<Void> restore(String name, GroupRestore restore) {
@@ -159,7 +171,8 @@ final class GroupAdmin {
                 .onThread(node.engine().requireSupport())
                 .thenCompose(supported -> responding())
                 .thenCompose(responding -> restores.plan(current, name, restore, responding))
-                .thenCompose(directory::write)
+                .thenCompose(
+                        change -> remove(current.group(name), restore.backup().isPresent(), change))
                 .thenCompose(id -> await(later -> isRestored(later, name, id))));
     }
 

@@ -98,7 +98,8 @@ final class ReplicaFolders {
                     pools,
                     node.resources().transport(),
                     node.home().node()::status,
-                    node.home().runner().persistence()::recordedSchema);
+                    node.home().runner().persistence()::recordedSchema,
+                    node.home().runner().directory().get().formerLease(identity.group()));
             toClose = environment;
             RunningReplica replica = node.engine()
                     .open(new ReplicaSetup(

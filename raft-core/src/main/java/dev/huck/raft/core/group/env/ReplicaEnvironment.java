@@ -16,6 +16,7 @@ import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +39,7 @@ public final class ReplicaEnvironment implements NodeEnvironment {
     private final ReplicaTransport transport;
     private final Supplier<NodeStatus> cluster;
     private final Supplier<String> clusterSchema;
+    private final Duration formerLease;
     private final List<SharedEventThread> threads = new ArrayList<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private boolean isClosed;
@@ -48,6 +50,7 @@ public final class ReplicaEnvironment implements NodeEnvironment {
      * @param transport the node's transport
      * @param cluster returns the default group's status
      * @param clusterSchema returns the schema that the default group has recorded
+     * @param formerLease see {@link #formerLease}
      */
     public ReplicaEnvironment(
             NodeEnvironment node,
@@ -56,7 +59,9 @@ public final class ReplicaEnvironment implements NodeEnvironment {
             SharedThreadPools pools,
             Transport transport,
             Supplier<NodeStatus> cluster,
-            Supplier<String> clusterSchema) {
+            Supplier<String> clusterSchema,
+            Duration formerLease) {
+        this.formerLease = formerLease;
         this.node = node;
         this.cluster = cluster;
         this.clusterSchema = clusterSchema;
@@ -87,6 +92,11 @@ public final class ReplicaEnvironment implements NodeEnvironment {
         return new VersionLimit(
                 Math.max(GroupDirectory.MIN_PROTOCOL, inUse.protocol()),
                 identity.kind().equals(Groups.DEFAULT) ? inUse.machine() : VersionLimit.UNLIMITED);
+    }
+
+    @Override
+    public Duration formerLease() {
+        return formerLease;
     }
 
     @Override

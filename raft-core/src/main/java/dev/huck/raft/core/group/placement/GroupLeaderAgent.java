@@ -2,6 +2,7 @@ package dev.huck.raft.core.group.placement;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.LeaseAware;
 import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.NodeStatus;
@@ -11,10 +12,13 @@ import dev.huck.raft.api.Role;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.group.DirectoryCommands;
+import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.connection.LocalClient;
 import dev.huck.raft.core.server.connection.SharedConnectionContext;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +42,7 @@ public final class GroupLeaderAgent {
     /** When this node first saw that a replica is leaving, by the replica's number. */
     private final Map<Long, Long> leavingSince = new TreeMap<>();
 
-    private boolean hasRunRecreationCommand;
+    private boolean hasRunRecreationCommands;
 
     /** @param wake asks for another call of {@link #reconcile} */
     public GroupLeaderAgent(
@@ -113,14 +117,12 @@ public final class GroupLeaderAgent {
                             && memberStates(status).equals(memberStates(before));
                     List<MembershipPlanner.Step> steps =
                             group == null || !isUnchanged ? List.of() : plan(group, status);
-                    // Only the steps make a group ready, so the command precedes those of all clients.
-                    if (group != null
-                            && !steps.isEmpty()
-                            && !group.isReady()
-                            && !hasRunRecreationCommand
-                            && context.machine() instanceof RecreationAware machine
-                            && latest.mayBeRecreated(group)) {
-                        return runRecreationCommand(machine.afterRecreation(), status.term());
+                    // Only the steps make a group ready, so the commands precede those of all clients.
+                    if (group != null && !steps.isEmpty() && !group.isReady() && !hasRunRecreationCommands) {
+                        List<Command> commands = recreationCommands(latest, group);
+                        if (!commands.isEmpty()) {
+                            return runRecreationCommands(commands, status.term());
+                        }
                     }
                     // A step that keeps failing, such as inviting a node that is down, must not hold up the others.
                     return group == null || steps.isEmpty()
@@ -130,14 +132,29 @@ public final class GroupLeaderAgent {
                 }));
     }
 
-    private CompletionStage<Boolean> runRecreationCommand(Command command, long term) {
+    private List<Command> recreationCommands(GroupDirectory latest, GroupRecord group) {
+        List<Command> commands = new ArrayList<>();
+        if (context.machine() instanceof RecreationAware machine && latest.mayBeRecreated(group)) {
+            commands.add(machine.afterRecreation());
+        }
+        Duration lease = latest.formerLease(group.name());
+        if (context.machine() instanceof LeaseAware machine && !lease.isZero()) {
+            commands.add(machine.holdGrants(lease));
+        }
+        return commands;
+    }
+
+    private CompletionStage<Boolean> runRecreationCommands(List<Command> commands, long term) {
+        if (commands.isEmpty()) {
+            return directory.sync(context, runner, term).thenApply(synced -> hasRunRecreationCommands = true);
+        }
         LocalClient client = LocalClient.fenced(context, runner, term);
-        return directory.onThread(client.ask(command)).thenCompose(answer -> {
+        return directory.onThread(client.ask(commands.get(0))).thenCompose(answer -> {
             client.close();
             if (answer.result() instanceof Result.Error error) {
                 throw new HuckException.Rejected(error.message());
             }
-            return directory.sync(context, runner, term).thenApply(synced -> hasRunRecreationCommand = true);
+            return runRecreationCommands(commands.subList(1, commands.size()), term);
         });
     }
 

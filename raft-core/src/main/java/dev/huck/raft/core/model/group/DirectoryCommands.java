@@ -57,6 +57,11 @@ public final class DirectoryCommands {
         return of("restore", Stream.concat(head.stream(), backup.stream()).toList(), nodes);
     }
 
+    /** Records for how many seconds the leases of a group last, which is about to be dropped or replaced. */
+    public static Command leases(GroupRecord group, long seconds) {
+        return about("leases", group, seconds);
+    }
+
     public static Command drop(GroupRecord group) {
         return about("drop", group);
     }

@@ -69,6 +69,10 @@ record DirectoryEntry(Command command) {
         return number(3);
     }
 
+    long leaseSeconds() {
+        return number(4);
+    }
+
     Place place() {
         return new Place(number(4), words(5));
     }

@@ -16,13 +16,19 @@ import java.util.TreeSet;
 public final class DirectoryUpdater {
     private DirectoryUpdater() {}
 
+    /** Like {@link #apply(GroupDirectory, Command, long)}, for a caller that has no use for the leases of former groups. */
+    public static GroupDirectory apply(GroupDirectory directory, Command command) {
+        return apply(directory, command, 0);
+    }
+
     /**
      * Returns the changed directory.
      *
+     * @param nanos the command's replicated time
      * @throws CommandException if an operator's command is refused
      */
-    public static GroupDirectory apply(GroupDirectory directory, Command command) {
-        GroupDirectory changed = change(directory, new DirectoryEntry(command));
+    public static GroupDirectory apply(GroupDirectory directory, Command command, long nanos) {
+        GroupDirectory changed = change(directory.withoutLeasesEndedBy(nanos), new DirectoryEntry(command), nanos);
         return changed.isSharded() && !changed.isSame(directory) ? countShardsPerNode(changed) : changed;
     }
 
@@ -44,7 +50,7 @@ public final class DirectoryUpdater {
         return directory.isSharded() ? directory : directory.with(ShardTable.of(count));
     }
 
-    private static GroupDirectory change(GroupDirectory directory, DirectoryEntry entry) {
+    private static GroupDirectory change(GroupDirectory directory, DirectoryEntry entry, long nanos) {
         return switch (entry.change()) {
             case "shards" -> shard(directory, entry.shardCount());
             case "port" -> directory.with(directory.shards().withClusterPorts(entry.node(), entry.clusterPorts()));
@@ -55,7 +61,7 @@ public final class DirectoryUpdater {
             case "drain" -> drain(directory, entry.drain());
             case "rebalance" -> directory.withOperations(directory.drained(), entry.isRebalancing());
             case "cancel" -> directory.cancelled();
-            default -> changeGroup(directory, entry);
+            default -> changeGroup(directory, entry, nanos);
         };
     }
 
@@ -149,7 +155,7 @@ public final class DirectoryUpdater {
         return directory.withOperations(drained, directory.isRebalancing());
     }
 
-    private static GroupDirectory changeGroup(GroupDirectory directory, DirectoryEntry entry) {
+    private static GroupDirectory changeGroup(GroupDirectory directory, DirectoryEntry entry, long nanos) {
         GroupRecord group = directory.group(entry.groupName(), entry.groupId());
         if (group == null) {
             throw new CommandException(notFound(entry.groupName()));
@@ -161,6 +167,7 @@ public final class DirectoryUpdater {
                 }
                 yield directory.without(group.name());
             }
+            case "leases" -> directory.withLeases(group.name(), FormerLeases.recordedAt(nanos, entry.leaseSeconds()));
             case "synced" ->
                 directory.with(
                         directory.shards().withSynced(directory.shards().shardOf(group.name()), entry.syncedVersion()));

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.model.group;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param cancellations how often an operator has cancelled rebalancing and draining
  * @param shards the groups among which the keys are divided
  * @param nodes the attributes that nodes have recorded, by id; also in a cluster with one group
+ * @param leases what clients may still hold of groups that were dropped or replaced, by the name of the group
  */
 public record GroupDirectory(
         long nextId,
@@ -32,7 +34,8 @@ public record GroupDirectory(
         boolean isRebalancing,
         long cancellations,
         ShardTable shards,
-        SortedMap<String, NodeAttributes> nodes) {
+        SortedMap<String, NodeAttributes> nodes,
+        SortedMap<String, FormerLeases> leases) {
     /** The directory of a cluster that has never had a second group. */
     public static final GroupDirectory EMPTY =
             new GroupDirectory(1, new TreeMap<>(), new TreeSet<>(), false, 0, ShardTable.NONE, new TreeMap<>());
@@ -50,6 +53,19 @@ public record GroupDirectory(
         groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
         drained = Collections.unmodifiableSortedSet(new TreeSet<>(drained));
         nodes = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
+        leases = Collections.unmodifiableSortedMap(new TreeMap<>(leases));
+    }
+
+    /** Creates a directory without leases of former groups. */
+    public GroupDirectory(
+            long nextId,
+            SortedMap<String, GroupRecord> groups,
+            SortedSet<String> drained,
+            boolean isRebalancing,
+            long cancellations,
+            ShardTable shards,
+            SortedMap<String, NodeAttributes> nodes) {
+        this(nextId, groups, drained, isRebalancing, cancellations, shards, nodes, new TreeMap<>());
     }
 
     /** Whether a group has ever been created, or is going to be created as a shard. */
@@ -98,6 +114,12 @@ public record GroupDirectory(
                 .filter(number -> number < group.id())
                 .count();
         return listed < group.id() - 1;
+    }
+
+    /** Returns how long a new group must grant no leases, because clients may have leases of an earlier group of its name. */
+    public Duration formerLease(String name) {
+        FormerLeases former = leases.get(name);
+        return former == null ? Duration.ZERO : Duration.ofSeconds(former.seconds());
     }
 
     public NodeAttributes attributesOf(String node) {
@@ -194,31 +216,44 @@ public record GroupDirectory(
         }
         SortedMap<String, GroupRecord> changed = new TreeMap<>(groups);
         changed.put(group.name(), group.withReplicas(replicas));
-        return new GroupDirectory(next, changed, drained, isRebalancing, cancellations, shards, nodes);
+        return new GroupDirectory(next, changed, drained, isRebalancing, cancellations, shards, nodes, leases);
     }
 
     GroupDirectory without(String name) {
         SortedMap<String, GroupRecord> changed = new TreeMap<>(groups);
         changed.remove(name);
-        return new GroupDirectory(nextId, changed, drained, isRebalancing, cancellations, shards, nodes);
+        return new GroupDirectory(nextId, changed, drained, isRebalancing, cancellations, shards, nodes, leases);
     }
 
     GroupDirectory withOperations(SortedSet<String> drainedNodes, boolean rebalances) {
-        return new GroupDirectory(nextId, groups, drainedNodes, rebalances, cancellations, shards, nodes);
+        return new GroupDirectory(nextId, groups, drainedNodes, rebalances, cancellations, shards, nodes, leases);
     }
 
     /** @param attributes null to forget the node */
     GroupDirectory withNode(String node, @Nullable NodeAttributes attributes) {
         SortedMap<String, NodeAttributes> changed = new TreeMap<>(nodes);
         changed.compute(node, (id, before) -> attributes);
-        return new GroupDirectory(nextId, groups, drained, isRebalancing, cancellations, shards, changed);
+        return new GroupDirectory(nextId, groups, drained, isRebalancing, cancellations, shards, changed, leases);
+    }
+
+    GroupDirectory withLeases(String name, FormerLeases former) {
+        SortedMap<String, FormerLeases> changed = new TreeMap<>(leases);
+        changed.put(name, former);
+        return new GroupDirectory(nextId, groups, drained, isRebalancing, cancellations, shards, nodes, changed);
+    }
+
+    GroupDirectory withoutLeasesEndedBy(long nanos) {
+        SortedMap<String, FormerLeases> left = new TreeMap<>(leases);
+        return left.values().removeIf(former -> former.end() <= nanos)
+                ? new GroupDirectory(nextId, groups, drained, isRebalancing, cancellations, shards, nodes, left)
+                : this;
     }
 
     GroupDirectory cancelled() {
-        return new GroupDirectory(nextId, groups, new TreeSet<>(), false, cancellations + 1, shards, nodes);
+        return new GroupDirectory(nextId, groups, new TreeSet<>(), false, cancellations + 1, shards, nodes, leases);
     }
 
     GroupDirectory with(ShardTable changed) {
-        return new GroupDirectory(nextId, groups, drained, isRebalancing, cancellations, changed, nodes);
+        return new GroupDirectory(nextId, groups, drained, isRebalancing, cancellations, changed, nodes, leases);
     }
 }

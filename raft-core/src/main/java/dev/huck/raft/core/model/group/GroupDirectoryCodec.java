@@ -21,13 +21,16 @@ public final class GroupDirectoryCodec {
     /** The tag of a directory that uses the additions of protocol 5. Any other directory keeps the older format. */
     private static final byte EXTENDED_FORMAT = 7;
 
+    /** The tag of an extended directory that ends with the leases of former groups. */
+    private static final byte LEASES_FORMAT = 'L';
+
     private static final List<ReplicaRecord.State> STATES = List.of(ReplicaRecord.State.values());
 
     private GroupDirectoryCodec() {}
 
     /** Whether a tag byte begins a directory. */
     public static boolean isTag(int tag) {
-        return tag == FORMAT || tag == EXTENDED_FORMAT;
+        return tag == FORMAT || tag == EXTENDED_FORMAT || tag == LEASES_FORMAT;
     }
 
     /** Writes nothing for a directory that was never used, so that builds without groups can read the snapshot. */
@@ -35,11 +38,13 @@ public final class GroupDirectoryCodec {
         if (!directory.isInUse() && directory.nodes().isEmpty()) {
             return;
         }
-        boolean isExtended = !directory.nodes().isEmpty()
+        boolean hasLeases = !directory.leases().isEmpty();
+        boolean isExtended = hasLeases
+                || !directory.nodes().isEmpty()
                 || directory.shards().clusterPorts().values().stream().anyMatch(ports -> ports.count() > 1)
                 || directory.groups().values().stream()
                         .anyMatch(group -> group.replacedId() != 0 || group.source() != null);
-        out.writeByte(isExtended ? EXTENDED_FORMAT : FORMAT);
+        out.writeByte(hasLeases ? LEASES_FORMAT : isExtended ? EXTENDED_FORMAT : FORMAT);
         out.writeLong(directory.nextId());
         out.writeBoolean(directory.isRebalancing());
         out.writeLong(directory.cancellations());
@@ -54,6 +59,13 @@ public final class GroupDirectoryCodec {
             if (isExtended) {
                 out.writeLong(group.replacedId());
                 write(group.source(), out);
+            }
+        }
+        if (hasLeases) {
+            writeNames(directory.leases().keySet(), out);
+            for (FormerLeases former : directory.leases().values()) {
+                out.writeLong(former.seconds());
+                out.writeLong(former.end());
             }
         }
     }
@@ -152,7 +164,7 @@ public final class GroupDirectoryCodec {
 
     /** Reads a directory; the caller has already read the tag byte. */
     public static GroupDirectory read(int tag, DataInput in) throws IOException {
-        boolean isExtended = tag == EXTENDED_FORMAT;
+        boolean isExtended = tag != FORMAT;
         long nextId = in.readLong();
         boolean isRebalancing = in.readBoolean();
         long cancellations = in.readLong();
@@ -174,7 +186,11 @@ public final class GroupDirectoryCodec {
                     isExtended ? readSource(in) : null);
             groups.put(group.name(), group);
         }
-        return new GroupDirectory(nextId, groups, drained, isRebalancing, cancellations, shards, nodes);
+        SortedMap<String, FormerLeases> leases = new TreeMap<>();
+        for (String name : tag == LEASES_FORMAT ? readNames(in) : List.<String>of()) {
+            leases.put(name, new FormerLeases(in.readLong(), in.readLong()));
+        }
+        return new GroupDirectory(nextId, groups, drained, isRebalancing, cancellations, shards, nodes, leases);
     }
 
     private static List<ReplicaRecord> readReplicas(DataInput in) throws IOException {

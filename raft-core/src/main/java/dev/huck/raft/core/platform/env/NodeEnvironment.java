@@ -10,6 +10,7 @@ import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.model.cluster.VersionLimit;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -157,6 +158,11 @@ public interface NodeEnvironment extends AutoCloseable {
      */
     default @Nullable String addressOf(String nodeId) {
         return null;
+    }
+
+    /** @return for a replica, how long clients may still rely on leases of an earlier group of the same name */
+    default Duration formerLease() {
+        return Duration.ZERO;
     }
 
     /** @return the newest versions that this member may offer to its group now */

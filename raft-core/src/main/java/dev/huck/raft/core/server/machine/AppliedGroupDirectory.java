@@ -21,13 +21,13 @@ public final class AppliedGroupDirectory {
     }
 
     /** Applies a command of {@link DirectoryCommands}, and returns its reply. */
-    long apply(Command command, Machine machine) {
+    long apply(Command command, Machine machine, long nanos) {
         Sharding sharding = machine.sharding();
         if (DirectoryCommands.isShards(command) && !directory.isSharded() && (sharding == null || sharding.hasKeys())) {
             throw new CommandException(
                     "ERR this cluster has keys and no shards, and only an empty cluster can get shards");
         }
-        directory = DirectoryUpdater.apply(directory, command);
+        directory = DirectoryUpdater.apply(directory, command, nanos);
         return DirectoryUpdater.reply(directory, command);
     }
 

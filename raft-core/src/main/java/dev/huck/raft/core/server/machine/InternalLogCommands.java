@@ -212,7 +212,7 @@ public final class InternalLogCommands {
             } else if (isUserChange(command)) {
                 users(command, state, reply);
             } else if (DirectoryCommands.includes(command)) {
-                reply.integer(state.clients().groups().apply(command, state.machine()));
+                reply.integer(state.clients().groups().apply(command, state.machine(), context.nanos()));
             } else if (SchemaAnnouncement.isAnnouncement(command)) {
                 state.clients().schemas().apply(SchemaAnnouncement.decode(command));
                 reply.ok();

@@ -1,0 +1,73 @@
+package dev.huck.raft.core.group;
+
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Groups;
+import dev.huck.raft.api.LeaseAware;
+import dev.huck.raft.api.Result;
+import dev.huck.raft.core.group.placement.DirectoryClient;
+import dev.huck.raft.core.model.group.DirectoryCommands;
+import dev.huck.raft.core.model.group.FormerLeases;
+import dev.huck.raft.core.model.group.GroupRecord;
+import dev.huck.raft.core.platform.env.EventThread;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/** Records in the directory how long a group's leases last, before that group is dropped or replaced. See {@link LeaseAware}. */
+record LeaseRecorder(GroupNode node, EventThread thread, DirectoryClient directory) {
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** Whether a group may have granted leases, and all nodes can record them. */
+    boolean mayHaveLeases(GroupRecord group) {
+        return group.isReady()
+                && !group.isRestoring()
+                && group.kind().equals(Groups.DEFAULT)
+                && directory.protocol() >= FormerLeases.MIN_PROTOCOL
+                && node.home().context().machine() instanceof LeaseAware machine
+                && directory.cluster().status().configuration().machine() >= machine.firstVersionWithHold();
+    }
+
+    /**
+     * Stops the grants of a group that {@linkplain #mayHaveLeases may have leases}, and records the longest of those.
+     *
+     * @param responding the ids of the nodes that respond
+     * @param hasBackup whether a backup follows, whose state knows of leases if the group can't be asked
+     */
+    CompletionStage<?> record(GroupRecord group, List<String> responding, boolean hasBackup) {
+        LeaseAware machine = (LeaseAware) node.home().context().machine();
+        CompletableFuture<OptionalLong> answer = new CompletableFuture<>();
+        if (group.hasQuorum(responding)) {
+            ask(
+                    group,
+                    machine,
+                    directory.now() + node.options().requestTimeout().toNanos(),
+                    answer);
+        } else {
+            answer.complete(OptionalLong.empty());
+        }
+        return answer.thenCompose(known -> {
+            long seconds = known.orElse(hasBackup ? 0 : machine.maxLease().toSeconds());
+            return seconds == 0
+                    ? CompletableFuture.completedFuture(0L)
+                    : directory.write(DirectoryCommands.leases(group, seconds));
+        });
+    }
+
+    private void ask(GroupRecord group, LeaseAware machine, long deadline, CompletableFuture<OptionalLong> answer) {
+        Client client = node.home().node().groups().client(group.name());
+        directory
+                .onThread(client.send(machine.holdGrants(FormerLeases.REMOVAL_TIME)))
+                .whenComplete((reply, failure) -> {
+                    client.close();
+                    if (reply instanceof Result.Int seconds) {
+                        answer.complete(OptionalLong.of(seconds.value()));
+                    } else if (directory.now() - deadline > 0) {
+                        answer.complete(OptionalLong.empty());
+                    } else {
+                        thread.schedule(RETRY_NANOS, () -> ask(group, machine, deadline, answer));
+                    }
+                });
+    }
+}
