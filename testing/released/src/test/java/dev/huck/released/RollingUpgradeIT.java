@@ -97,7 +97,7 @@ class RollingUpgradeIT {
     }
 
     /** Returns a field of a group's {@code RAFT CONFIG}. */
-    private static @Nullable Object config(NodeProcess node, String group, String field) throws IOException {
+    static @Nullable Object config(NodeProcess node, String group, String field) throws IOException {
         try (RespTestClient client = new RespTestClient(node.port())) {
             assertEquals("OK", client.call("RAFT", "GROUP", "USE", group));
             return client.call("RAFT", "CONFIG") instanceof List<?> fields

@@ -1,0 +1,212 @@
+package dev.huck.released;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.harness.Await;
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.Engine;
+import dev.huck.harness.Layout;
+import dev.huck.harness.NodeProcess;
+import dev.huck.harness.RespTestClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Upgrades a released cluster with {@code --protocol-max}, and then joins, readmits, moves, backs up and restores. The versions
+ * in use must stay, and the release must be able to take over every directory and the backup.
+ */
+@Tag("long")
+class HeldRollingUpgradeIT {
+    private static final String COORDINATOR = "coordinator";
+
+    @TempDir
+    Path folder;
+
+    private String program = "";
+    private String protocol = "";
+    private List<String> released = List.of();
+    private @Nullable Object machineVersion;
+
+    /** The groups besides {@code default}. */
+    private final List<String> groups = new ArrayList<>();
+
+    private int writes;
+
+    static Stream<Arguments> programs() {
+        return Stream.concat(
+                RecordedReleaseFiles.all().stream().map(release -> Arguments.of(release, "clone")),
+                RecordedReleaseFiles.having("programs/coordination.jar").stream()
+                        .map(release -> Arguments.of(release, COORDINATOR)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("programs")
+    void heldClusterDoesAllThatTheReleaseCouldAndGoesBack(RecordedReleaseFiles release, String launcher)
+            throws Exception {
+        program = launcher;
+        protocol = release.property("protocol");
+        released = program.equals(COORDINATOR) ? release.coordinatorCommand(Engine.HUCK) : release.cloneCommand();
+        boolean hasGroups = release.supports(Layout.SHARDS, Engine.HUCK);
+        boolean hasShard = hasGroups && !program.equals(COORDINATOR);
+        Path backup;
+        try (ClusterProcesses cluster = cluster("held", hasShard ? new String[] {"--shards", "1"} : new String[0])) {
+            NodeProcess a = prepare(cluster, "a").program(released).start();
+            NodeProcess b = prepare(cluster, "b")
+                    .withOption("-j", a.address())
+                    .program(released)
+                    .start();
+            cluster.awaitVoters(2);
+            if (hasShard) {
+                groups.add("shard-0");
+            }
+            if (hasGroups) {
+                create(a, "old");
+            }
+            for (NodeProcess node : List.of(a, b)) {
+                assertEquals(0, node.terminate(), node.stderr());
+                hold(node.useCurrentBuild()).start();
+                cluster.awaitCaughtUp();
+            }
+            machineVersion = RollingUpgradeIT.config(a, "default", "machine");
+            assertHeld(a);
+
+            NodeProcess c = prepare(cluster, "c").withOption("-j", a.address()).start();
+            cluster.awaitVoters(3);
+            if (hasGroups) {
+                create(c, "new");
+            }
+            place(a, "c");
+            assertHeld(c);
+
+            place(a, "a", "b", "c");
+            c.kill();
+            Files.move(c.data(), folder.resolve("lost"));
+            hold(c).start("--readmit");
+            Await.until("the readmission", () -> "OK".equals(c.ask("RAFT", "READY", "GROUPS")));
+            cluster.awaitVoters(3);
+            place(a, "a", "b", "c");
+            assertHeld(c);
+
+            NodeProcess d = prepare(cluster, "d")
+                    .withOption("-j", a.address())
+                    .program(released)
+                    .start();
+            cluster.awaitVoters(4);
+            place(a, "a", "c", "d");
+            assertHeld(c);
+            backup = Path.of(assertInstanceOf(String.class, a.askWithRetry("RAFT", "GROUP", "BACKUP")));
+
+            for (NodeProcess node : List.of(a, b, c)) {
+                goBack(node);
+                cluster.awaitCaughtUp();
+            }
+            RollingUpgradeIT.transferLeadership(cluster, c);
+            assertHasLastWrite(c);
+            assertHasLastWrite(d);
+            assertEquals(4, cluster.alive().size());
+        }
+
+        String source = (hasGroups ? backup : backup.resolve("default.backup")).toString();
+        if (release.has("data/clone-backup.bin")) {
+            try (ClusterProcesses cluster = cluster("restored by the release")) {
+                assertHasLastWrite(prepare(cluster, "a").program(released).start("--restore", source));
+            }
+        }
+        try (ClusterProcesses cluster = cluster("restored")) {
+            NodeProcess a = hold(prepare(cluster, "a")).start("--restore", source);
+            assertHasLastWrite(a);
+            NodeProcess b =
+                    hold(prepare(cluster, "b")).withOption("-j", a.address()).start();
+            cluster.awaitVoters(2);
+            place(a, "a", "b");
+            assertHeld(b);
+            goBack(a);
+            goBack(b);
+            assertHasLastWrite(cluster.awaitLeader());
+        }
+    }
+
+    private ClusterProcesses cluster(String name, String... options) {
+        return new ClusterProcesses(folder.resolve(name), options).launcher(program);
+    }
+
+    private static NodeProcess prepare(ClusterProcesses cluster, String id) throws Exception {
+        return cluster.prepare(cluster.options()).withOption("--id", id);
+    }
+
+    private NodeProcess hold(NodeProcess node) {
+        return node.withOption("--protocol-max", protocol);
+    }
+
+    private void goBack(NodeProcess node) throws Exception {
+        assertEquals(0, node.terminate(), node.stderr());
+        node.program(released).withoutOption("--protocol-max").start();
+    }
+
+    private void create(NodeProcess node, String group) throws Exception {
+        Await.until("the group " + group, () -> String.valueOf(
+                        node.ask("RAFT", "GROUP", "CREATE", group, "NODES", "a", "b"))
+                .matches("OK|.*EXISTS.*"));
+        groups.add(group);
+    }
+
+    private void place(NodeProcess node, String... ids) throws Exception {
+        for (String group : groups) {
+            Object[] command = Stream.concat(Stream.of("RAFT", "GROUP", "PLACE", group), Stream.of(ids))
+                    .toArray();
+            Await.until(group + " to move", () -> "OK".equals(node.ask(command)));
+        }
+    }
+
+    /** Writes to every group. A rise of the versions would precede that write, so they are checked afterwards. */
+    private void assertHeld(NodeProcess node) throws Exception {
+        String value = "write " + ++writes;
+        for (String group : allGroups()) {
+            Object reply = program.equals(COORDINATOR)
+                    ? ask(node, group, "BLOB", "PUT", "/k", value)
+                    : ask(node, group, "SET", "k", value);
+            assertFalse(reply instanceof RespTestClient.ErrorReply, group + ": " + reply);
+            assertEquals(protocol, String.valueOf(RollingUpgradeIT.config(node, group, "protocol")), group);
+            assertEquals(
+                    Objects.requireNonNull(machineVersion), RollingUpgradeIT.config(node, group, "machine"), group);
+        }
+    }
+
+    private void assertHasLastWrite(NodeProcess node) throws Exception {
+        for (String group : allGroups()) {
+            Object reply =
+                    program.equals(COORDINATOR) ? ask(node, group, "BLOB", "GET", "/k") : ask(node, group, "GET", "k");
+            assertTrue(String.valueOf(reply).contains("write " + writes), group + ": " + reply);
+        }
+    }
+
+    private List<String> allGroups() {
+        return Stream.concat(Stream.of("default"), groups.stream()).toList();
+    }
+
+    /** A shard has the keys of connections that have selected no group. */
+    private static @Nullable Object ask(NodeProcess node, String group, Object... command) throws IOException {
+        try (RespTestClient client = new RespTestClient(node.port())) {
+            if (!group.equals("default") && !group.startsWith("shard-")) {
+                assertEquals(
+                        List.of("OK"),
+                        client.pipelineWithRetry(List.<Object[]>of(new Object[] {"RAFT", "GROUP", "USE", group})));
+            }
+            return client.pipelineWithRetry(List.<Object[]>of(command)).get(0);
+        }
+    }
+}
