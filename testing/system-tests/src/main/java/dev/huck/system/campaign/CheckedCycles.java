@@ -49,7 +49,10 @@ final class CheckedCycles {
             finalValues.recordFinalReads(cluster, history);
         }
         HistoryChecker.CheckResult findings = HistoryChecker.check(history.calls());
-        violations.addAll(findings.violations());
+        // A cluster that has not recovered gets no final reads, which need not be said for each key.
+        findings.violations().stream()
+                .filter(violation -> healthy || !violation.endsWith(HistoryChecker.NO_FINAL_READ))
+                .forEach(violations::add);
         if (!violations.isEmpty()) {
             Path kept = folder.resolve("histories").resolve("cycle-" + number + ".tsv");
             history.write(kept);

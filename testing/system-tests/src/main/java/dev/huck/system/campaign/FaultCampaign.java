@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 /** Injects one fault after another into a cluster of real processes while clients write and read. */
 final class FaultCampaign implements FaultCycleRunner<FaultCycleResult> {
     /** The minimum duration of a pause or partition; longer than the maximum election timeout. */
-    static final int HOLD_MILLIS = 1_500;
+    private static final int HOLD_MILLIS = 1_500;
 
     /** The fault waits up to this long, so that it meets the first move at any step. */
     private static final int MAX_MOVE_MILLIS = 1_500;

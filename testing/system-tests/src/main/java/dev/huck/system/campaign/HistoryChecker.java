@@ -20,6 +20,8 @@ import java.util.stream.Collectors;
  * SET, INCR and APPEND, and every value that is set or appended is unique.
  */
 public final class HistoryChecker {
+    static final String NO_FINAL_READ = ": has no final read";
+
     private static final long MAX_SEARCH_STEPS = 20_000_000;
 
     private final Map<String, List<RecordedOperation>> byKey;
@@ -56,7 +58,7 @@ public final class HistoryChecker {
                 calls.stream().filter(RecordedOperation::isAcknowledgedWrite).toList();
         RecordedOperation last = reads.isEmpty() ? null : reads.get(reads.size() - 1);
         if (last == null || writes.stream().anyMatch(write -> write.returned() > last.called())) {
-            violations.add(key + ": has no final read");
+            violations.add(key + NO_FINAL_READ);
             return;
         }
         boolean counted = calls.stream().anyMatch(call -> call.kind() == CommandType.INCR);

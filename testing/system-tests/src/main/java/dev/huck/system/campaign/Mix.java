@@ -63,7 +63,7 @@ record Mix(
                 redis,
                 standby,
                 random.nextInt(3) > 0,
-                oneOf(random, 128, 192, 384),
+                oneOf(random, 128, 192, 256),
                 oneOf(random, 100, 10_000, 200_000, 2_000_000),
                 random.nextBoolean() && shards > 0 && nodes > DataLayout.REPLICAS,
                 new ArrayList<>());

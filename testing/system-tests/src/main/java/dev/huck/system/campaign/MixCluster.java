@@ -23,6 +23,8 @@ final class MixCluster implements AutoCloseable {
     /** The clone's jars within a checkout. */
     static final String CLONE_JARS = "example-clone/target/app/lib";
 
+    static final int MAX_ELECTION_TIMEOUT_MILLIS = 2_000;
+
     /** The releases in {@code testing/released}, by their newest protocol. */
     private static final Map<Integer, String> RELEASES = Map.of(4, "a2a012d4", 5, "2201fff6");
 
@@ -45,6 +47,9 @@ final class MixCluster implements AutoCloseable {
         // The log is short, so that a node that was away needs a snapshot.
         List<String> options = new ArrayList<>(
                 List.of("--follower-reads", "--check-invariants", "--snapshot-every", "8mb", "--log-tail", "2mb"));
+        // With the default timeouts, a busy machine would spend its time on elections.
+        options.addAll(List.of("--heartbeat", "250ms", "--election-timeout-min", "1s"));
+        options.addAll(List.of("--election-timeout-max", MAX_ELECTION_TIMEOUT_MILLIS + "ms"));
         options.addAll(mix.layout().nodeOptions());
         cluster = new ClusterProcesses(
                 folder,
@@ -54,7 +59,7 @@ final class MixCluster implements AutoCloseable {
     }
 
     private static String jvmFlags(int heapMegabytes) {
-        return NodeProcess.FAST_START_JVM_FLAGS + " -Xmx" + heapMegabytes + "m";
+        return NodeProcess.FAST_START_JVM_FLAGS + " -Xms96m -Xmx" + heapMegabytes + "m";
     }
 
     /** Starts the cluster. One with held versions is created by its release, and then upgraded node by node. */
@@ -114,11 +119,16 @@ final class MixCluster implements AutoCloseable {
         try (Stream<Path> libraries = Files.list(checkout.resolve(CLONE_JARS))) {
             String classPath = Stream.concat(
                             Stream.of(RepositoryPaths.resolve("testing/released/" + release + "/jars") + "/*"),
-                            libraries.map(Path::toString).filter(jar -> !jar.endsWith("-SNAPSHOT.jar")))
+                            libraries.map(Path::toString).filter(MixCluster::isLibrary))
                     .collect(Collectors.joining(File.pathSeparator));
             command.addAll(List.of("-cp", classPath, "dev.huck.example.clone.Clone"));
         }
         return command;
+    }
+
+    /** Lua's native libraries are in a jar of Huck's own, whose classes those of the release hide. */
+    private static boolean isLibrary(String jar) {
+        return !jar.endsWith("-SNAPSHOT.jar") || jar.contains("/script-lua-");
     }
 
     /** Starts a cluster of one node beside the mix's cluster, and waits until it is ready. */

@@ -52,7 +52,8 @@ final class MixFaultInjector {
     }
 
     InjectedFault inject(CampaignFaultKind kind, Random random) throws Exception {
-        FaultInjector general = new FaultInjector(cluster, network, random, FaultCampaign.HOLD_MILLIS);
+        FaultInjector general =
+                new FaultInjector(cluster, network, random, MixCluster.MAX_ELECTION_TIMEOUT_MILLIS + 500);
         if (!kind.needsMix()) {
             InjectedFault fault = general.inject(kind);
             return mix.shards() > 0 && kind.affectsLargestMinority() ? fault.withoutMajority() : fault;
@@ -131,6 +132,11 @@ final class MixFaultInjector {
         clocks.set(victim, seconds);
         if (restarts) {
             victim.start();
+        } else if (random.nextInt(3) == 0) {
+            // The leadership passes to the victim, or away from it. A refusal only leaves the simpler case.
+            NodeProcess leader = cluster.awaitLeader();
+            NodeProcess next = leader == victim ? witness : victim;
+            journal.note("RAFT TRANSFER " + next.address() + ": " + leader.result("RAFT", "TRANSFER", next.address()));
         }
         Thread.sleep(LASTING_MILLIS);
         if (Math.abs(seconds) > 2) {

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Set;
 
 /** Writes the steps and violations of a mix to the file {@code journal}, with the times by which to read the nodes' logs. Thread-safe. */
 final class MixJournal {
+    private static final int MAX_VIOLATIONS = 20;
     private static final int MAX_VIOLATION_LENGTH = 900;
 
     private final Path file;
@@ -80,6 +82,11 @@ final class MixJournal {
     }
 
     synchronized List<String> violations() {
-        return List.copyOf(violations);
+        List<String> first =
+                new ArrayList<>(violations.stream().limit(MAX_VIOLATIONS).toList());
+        if (violations.size() > MAX_VIOLATIONS) {
+            first.add((violations.size() - MAX_VIOLATIONS) + " more are in " + file);
+        }
+        return first;
     }
 }

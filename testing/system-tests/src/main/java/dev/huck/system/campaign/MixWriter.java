@@ -23,6 +23,9 @@ final class MixWriter implements AutoCloseable {
     private static final int SMALL = 20;
     private static final int MEGABYTE = 1 << 20;
 
+    /** Values above this size are written less often, so that no mix writes more bytes than another. */
+    private static final int MAX_MEAN_VALUE_BYTES = 400_000;
+
     private final Mix mix;
     private final ClusterProcesses cluster;
     private final MixJournal journal;
@@ -76,7 +79,11 @@ final class MixWriter implements AutoCloseable {
                 String other = key + ":2";
                 set(wire, List.of(key, other), SMALL, false, "MSET", key, value, other, TimedWrite.value(other, SMALL));
             }
-            case 5 -> setLarge(wire, key);
+            case 5 -> {
+                if (random.nextInt(mix.valueBytes()) < MAX_MEAN_VALUE_BYTES) {
+                    setLarge(wire, key);
+                }
+            }
             case 6 -> call(wire, "HSET", "hash:" + which, "field" + number % 50, value);
             case 7 -> call(wire, "XADD", "stream:" + which, "MAXLEN", 20, "*", "field", value);
             case 8 -> call(wire, "ZINCRBY", "zset:" + which, 1, "member" + number % 50);
