@@ -13,7 +13,7 @@ record ArchiveProgress(long cluster, long term, long lastIndex, Confirmation con
     /**
      * A quorum has confirmed that every write that was acknowledged before a time is at or below an index.
      *
-     * @param nanos since the epoch, by the node's clock
+     * @param nanos since the epoch, by the cluster's clocks; earlier releases use the node's own
      */
     record Confirmation(long index, long nanos) {
         static final Confirmation NONE = new Confirmation(0, 0);

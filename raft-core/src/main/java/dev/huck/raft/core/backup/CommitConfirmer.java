@@ -25,7 +25,10 @@ final class CommitConfirmer {
             CompletableFuture.completedFuture(ArchiveProgress.Confirmation.NONE);
     private long askedAt = System.nanoTime() - MIN_INTERVAL_NANOS;
 
-    /** @param readIndex returns an applied index that covers every write that was acknowledged before the call */
+    /**
+     * @param readIndex returns an applied index that covers every write that was acknowledged before the call
+     * @param wallNanos returns the time by the cluster's clocks; 0 while that is not known, so that nothing is confirmed
+     */
     CommitConfirmer(ClusterAdmin admin, Supplier<CompletionStage<Long>> readIndex, LongSupplier wallNanos) {
         this.admin = admin;
         this.readIndex = readIndex;
@@ -44,6 +47,9 @@ final class CommitConfirmer {
     }
 
     private CompletableFuture<ArchiveProgress.Confirmation> ask(long now) {
+        if (now == 0) {
+            return CompletableFuture.completedFuture(ArchiveProgress.Confirmation.NONE);
+        }
         if (admin instanceof QuorumContact engine) {
             return CompletableFuture.completedFuture(engine.lastQuorumContact()
                     .map(commit -> new ArchiveProgress.Confirmation(commit.index(), now - commit.ageNanos()))

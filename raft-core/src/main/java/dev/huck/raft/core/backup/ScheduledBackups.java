@@ -68,7 +68,7 @@ public final class ScheduledBackups implements Backups {
      */
     public ScheduledBackups(
             Path root, ProcessResources host, ClusterAdmin admin, SnapshotStore snapshots, StateMachineRunner runner) {
-        this.wallNanos = host.environment()::wallNanos;
+        this.wallNanos = host.clock()::agreedNanos;
         this.root = root;
         this.options = host.options();
         this.admin = admin;
