@@ -27,6 +27,41 @@ tests:
         alertname: HuckNoLeader
         exp_alerts: []
 
+  - name: problems that only some nodes report, and a node that is needed without any problem
+    interval: 1m
+    input_series:
+      - series: huck_problems{instance="a", kind="link"}
+        values: 1x9 0x5
+      - series: huck_problems{instance="b", kind="link"}
+        values: 0x15
+      - series: huck_problems{instance="a", kind="disk_full"}
+        values: 1x9 0x5
+      - series: huck_problems{instance="b", kind="slow_disk"}
+        values: 1x9 0x5
+      - series: huck_problems{instance="b", kind="down"}
+        values: 1x15
+      - series: huck_can_stop{instance="a"}
+        values: 0x15
+      - series: huck_has_leader{instance="b"}
+        values: 0x15
+      - series: huck_ready{instance="b"}
+        values: 1x15
+    promql_expr_test:
+      - expr: count by (alertname, instance, kind) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - labels: '{alertname="HuckLinkBroken"}'
+            value: 1
+          - labels: '{alertname="HuckNodeMustNotStop", instance="a"}'
+            value: 1
+          - labels: '{alertname="HuckDiskRefusesWrites", kind="disk_full"}'
+            value: 1
+          - labels: '{alertname="HuckProblem", kind="slow_disk"}'
+            value: 1
+      - expr: ALERTS
+        eval_time: 12m
+        exp_samples: []
+
   - name: leaders that come and go, and one planned hand-over
     interval: 1m
     input_series:

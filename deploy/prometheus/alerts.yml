@@ -3,8 +3,9 @@
 groups:
   - name: huck
     rules:
+      # With shards, a node may serve its clients without the default group's leader.
       - alert: HuckNoLeader
-        expr: huck_has_leader == 0
+        expr: huck_has_leader == 0 unless huck_ready == 1
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -36,8 +37,35 @@ groups:
           summary: "the group {{ $labels.group }} would not survive the loss of one zone"
           description: "Run nodes in three zones, and then RAFT GROUP REBALANCE. A group that was placed by hand needs RAFT GROUP PLACE."
 
+      # Every node reports the problems of all nodes, and max() also hears a node that is the only one to know.
+      - alert: HuckLinkBroken
+        expr: max without (instance, kind) (huck_problems{kind=~"link|large_packets"}) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "running nodes can't reach each other, or lose large packets"
+          description: "RAFT HEALTH names the nodes. Check the firewalls, the routes and the MTU between them."
+
+      # A cluster with fewer than three voters always needs each, so huck_can_stop alone is no reason for an alert.
+      - alert: HuckNodeMustNotStop
+        expr: huck_can_stop == 0 and on (job, instance) huck_problems{kind=~"link|large_packets"} > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "a group would have no connected majority without {{ $labels.instance }}"
+          description: "RAFT CANSTOP at that node names the groups and the links. Do not restart it until they are mended."
+
+      - alert: HuckDiskRefusesWrites
+        expr: max without (instance) (huck_problems{kind="disk_full"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "a disk is so full that writes get OOM"
+          description: "RAFT HEALTH names the node. Delete data, free some space, or move to a larger disk."
+
+      # The excluded kinds have alerts of their own.
       - alert: HuckProblem
-        expr: max without (instance) (huck_problems{kind!="down"}) > 0
+        expr: max without (instance) (huck_problems{kind!~"down|link|large_packets|disk_full|snapshots|backups"}) > 0
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -10,6 +10,7 @@ import dev.huck.raft.api.ClusterHealth;
 import dev.huck.raft.api.ClusterHealth.NodeHealth;
 import dev.huck.raft.api.ClusterHealth.Problem;
 import dev.huck.raft.api.GroupEvent;
+import dev.huck.raft.api.Health;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.core.node.AbstractNode;
@@ -19,10 +20,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,6 +41,7 @@ class ClusterHealthTest {
     @AfterEach
     void stopAll() {
         List.copyOf(nodes.keySet()).forEach(this::kill);
+        PartitionedTransportProvider.CUT.clear();
     }
 
     @ParameterizedTest
@@ -69,6 +73,7 @@ class ClusterHealthTest {
         assertContains(" master,fail - ", ask("CLUSTER NODES"));
         assertContains("health, fail", ask("CLUSTER SHARDS"));
         assertEquals(List.of("Unavailable: shard-0"), events(GroupEvent.Type.UNAVAILABLE));
+        assertContains("these groups are unavailable and can't move: shard-0.", ask("RAFT GROUP REBALANCE"));
 
         kill("y");
         assertEquals(List.of("default", "shard-0", "shard-1"), health().groupsWith(Problem.UNAVAILABLE));
@@ -91,8 +96,41 @@ class ClusterHealthTest {
         Await.until("a failed cluster", () -> ask("CLUSTER INFO").contains("cluster_state:fail"));
     }
 
+    @Test
+    void nodeWithoutReplicasThatIsCutOffFromTheLeaderServesItsClientsAndSaysSo() throws Exception {
+        start("raft", options -> options.shards(1).transport("partitioned"), "y", "z", "w");
+        Await.until(
+                "three voters",
+                () -> node("y").groups().list().stream()
+                                .filter(group -> group.voters().size() == 3)
+                                .count()
+                        == 2);
+        start("raft", options -> options.shards(1).transport("partitioned"), "x");
+        Await.until(
+                "a ready node",
+                () -> ask("RAFT READY").equals("OK") && ask("SET k v").equals("OK"));
+        for (ClusterHealth.GroupHealth group : health().groups()) {
+            Set<Set<String>> cut = PartitionedTransportProvider.CUT;
+            cut.clear();
+            cut.add(Set.of(
+                    node("x").address(), node(group.leader().orElseThrow()).address()));
+            Await.until("the broken link", () -> ask("RAFT HEALTH").contains("can't reach each other"));
+            Await.until("a write", () -> ask("SET k v").equals("OK"));
+            assertEquals(List.of(), health().groupsWith(Problem.UNAVAILABLE));
+            assertContains("cluster_state:ok", ask("CLUSTER INFO"));
+            assertEquals("OK", ask("RAFT READY"));
+            assertTrue(node("x").health().hasFailed(Health.PROBLEMS));
+            cut.clear();
+            Await.until("the healed link", () -> health().problems().isEmpty());
+        }
+    }
+
     private void start(String engine, Consumer<Options.Builder> change) throws Exception {
-        for (String id : List.of("x", "y", "z")) {
+        start(engine, change, "x", "y", "z");
+    }
+
+    private void start(String engine, Consumer<Options.Builder> change, String... ids) throws Exception {
+        for (String id : ids) {
             Options.Builder options = RatisTestNodes.options(folder.resolve(id))
                     .engine(engine)
                     .id(id)
@@ -103,10 +141,10 @@ class ClusterHealthTest {
                     .maxCommandBytes(1 << 20);
             change.accept(options);
             if (!nodes.isEmpty()) {
-                options.join(node("x").address());
+                options.join(nodes.values().iterator().next().address());
             }
             nodes.put(id, Node.open(options.build(), CloneMachine::new));
-            Await.until("a vote", () -> RatisTestNodes.voters(node(id)) == nodes.size());
+            Await.until("a vote", () -> RatisTestNodes.voters(node(id)) >= Math.min(3, nodes.size()));
         }
     }
 

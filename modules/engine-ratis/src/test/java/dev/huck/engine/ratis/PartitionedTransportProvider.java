@@ -6,6 +6,7 @@ import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.api.spi.TransportProvider;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -13,6 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class PartitionedTransportProvider implements TransportProvider {
     /** The addresses of the isolated nodes. */
     static final Set<String> ISOLATED = ConcurrentHashMap.newKeySet();
+
+    /** The pairs of addresses between which no frame passes. */
+    static final Set<Set<String>> CUT = ConcurrentHashMap.newKeySet();
 
     /** Called by the service loader. */
     public PartitionedTransportProvider() {}
@@ -28,8 +32,10 @@ public final class PartitionedTransportProvider implements TransportProvider {
                 .open(options);
         return (Transport) Proxy.newProxyInstance(
                 Transport.class.getClassLoader(), new Class<?>[] {Transport.class}, (proxy, method, arguments) -> {
-                    boolean isDropped = method.getName().equals("send")
-                            && (ISOLATED.contains(real.address()) || ISOLATED.contains((String) arguments[0]));
+                    boolean isDropped = method.getName().startsWith("send")
+                            && (ISOLATED.contains(real.address())
+                                    || ISOLATED.contains((String) arguments[0])
+                                    || CUT.contains(Set.copyOf(List.of(real.address(), (String) arguments[0]))));
                     return isDropped ? null : method.invoke(real, arguments);
                 });
     }

@@ -99,12 +99,14 @@ class DiskFullIT {
                     assertEquals(VALUE + i, call(client, "GET", "k" + i), "k" + i + " was acknowledged");
                 }
                 assertTrue(isRefusal(call(client, "SET", "more", "value")));
+                Await.until("the full disk is reported", () -> isReportedFull(first));
                 List<Object[]> deletions = new ArrayList<>();
                 for (int i = 1; i < acknowledged; i++) {
                     deletions.add(new Object[] {"DEL", "k" + i});
                 }
                 client.pipelineWithRetry(deletions);
                 Await.until("new data is accepted", () -> "OK".equals(call(client, "SET", "more", "value")));
+                Await.until("the full disk is no longer reported", () -> !isReportedFull(first));
                 assertEquals(2L, call(client, "DBSIZE"));
                 assertEquals(VALUE + 0, call(client, "GET", "k0"));
             }
@@ -114,6 +116,10 @@ class DiskFullIT {
             }
             assertEquals(cluster.nodes(), cluster.alive());
         }
+    }
+
+    private static boolean isReportedFull(NodeProcess node) throws Exception {
+        return String.valueOf(node.ask("RAFT", "HEALTH")).contains("is so full that");
     }
 
     private void mountDisk(Path at) throws Exception {

@@ -98,8 +98,33 @@ class GroupMonitoringTest {
             assertContains(": default (has one voter", served.get("/canstop"));
             assertContains("no member has the id or address 'other'", served.get("/canstop?nodes=other"));
             assertContains("the only parameter is 'nodes'", served.get("/canstop?node=other"));
+            assertContains("no member is in the zone 'east'", served.get("/canstop?zone=east"));
+            assertContains("the only parameter", served.get("/canstop?zone=east&nodes=other"));
+            assertContains("\nhuck_can_stop 0\n", served.get("/metrics"));
             String own = served.get("/canstop").replaceAll("(?s).*without (\\S+): .*", "$1");
             assertContains("address 'other'", served.get("/canstop?nodes=" + own + "&nodes=other"));
+        }
+    }
+
+    @Test
+    void singleNodeReportsFailingBackupsUntilTheFolderIsBack(@TempDir Path volume) throws Exception {
+        Path backups = Files.createDirectory(volume.resolve("backups"));
+        try (HttpTestNode served =
+                new HttpTestNode(folder, options -> options.backend("segment").backupDirectory(backups))) {
+            until(() -> served.node.metrics().getOrDefault("backup_age_seconds", -1L) >= 0);
+            assertContains("\nhuck_problems{kind=\"backups\"} 0\n", served.get("/metrics"));
+            Files.move(backups, volume.resolve("away"));
+            Files.createFile(backups);
+            until(() -> {
+                ask(served, "default", "add");
+                return served.get("/metrics").contains("\nhuck_problems{kind=\"backups\"} 1\n");
+            });
+            assertContains("[-] The backups of node ", served.get("/clusterz"));
+            until(() -> served.get("/page/cluster").contains("\"problems\":[{\"kind\":\"backups\",\"node\":"));
+
+            Files.delete(backups);
+            Files.move(volume.resolve("away"), backups);
+            until(() -> served.get("/metrics").contains("\nhuck_problems{kind=\"backups\"} 0\n"));
         }
     }
 
@@ -119,6 +144,10 @@ class GroupMonitoringTest {
             Callable<Boolean> hasLatencies = () ->
                     served.get("/metrics").contains("\nhuck_command_duration_seconds_count{command=\"add\"} 100\n");
             until(hasLatencies);
+            for (String histogram : List.of("huck_log_sync_duration_seconds", "huck_commit_duration_seconds")) {
+                String count = served.get("/metrics").replaceAll("(?s).*\n" + histogram + "_count (\\d+).*", "$1");
+                assertTrue(Long.parseLong(count) >= 100, histogram + " has " + count);
+            }
 
             served.node.groups().drop("orders").toCompletableFuture().join();
             until(() -> Objects.requireNonNull(folder.resolve("groups").toFile().list()).length == 0);

@@ -42,7 +42,16 @@ public final class GroupEventLog {
 
     /** Records the problems of nodes and zones that have begun or ended since the last call. */
     public synchronized void updateNodes(ClusterHealth health, Instant now) {
-        problems.update(health, (type, description) -> add(now, type, List.of(), description));
+        problems.update(health, (type, description) -> {
+            keep(now, type, List.of(), description);
+            // A node that goes down has an event with other words, because the leader and the transport warn of it.
+            if (health.problems().stream()
+                    .anyMatch(problem -> problem.description().equals(description))) {
+                LOG.warn("cluster: {}", description);
+            } else {
+                LOG.info("cluster: {}", description);
+            }
+        });
     }
 
     /** Records what has happened to groups since the last call. A group has no events until it has been created. */
@@ -93,16 +102,17 @@ public final class GroupEventLog {
         placements = updated;
     }
 
-    private void add(Instant now, GroupEvent.Type type, List<String> groups, String description) {
+    private void keep(Instant now, GroupEvent.Type type, List<String> groups, String description) {
         events.add(new GroupEvent(++count, now, type, groups, description));
         if (events.size() > MAX_EVENTS) {
             events.remove();
         }
+    }
+
+    private void add(Instant now, GroupEvent.Type type, List<String> groups, String description) {
+        keep(now, type, groups, description);
         if (type == GroupEvent.Type.UNAVAILABLE) {
             LOG.warn("groups: {}; see RAFT HEALTH", description);
-        } else if (groups.isEmpty()) {
-            // The node that has a problem warns of it, and the leader warns of a silent member.
-            LOG.info("cluster: {}", description);
         } else {
             LOG.info("groups: {}", description);
         }
