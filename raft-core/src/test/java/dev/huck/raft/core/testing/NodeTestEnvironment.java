@@ -10,6 +10,7 @@ import dev.huck.raft.api.spi.Lane;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.api.spi.Transport;
+import dev.huck.raft.core.group.GroupHost;
 import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.node.RaftNode;
 import dev.huck.raft.core.platform.env.Disk;
@@ -193,6 +194,9 @@ public class NodeTestEnvironment implements NodeEnvironment {
 
             @Override
             public void send(String address, Lane lane, byte[] frame) {
+                if (GroupHost.isForGroups(frame)) {
+                    return;
+                }
                 try {
                     sent.add(PeerCodec.decode(frame));
                 } catch (MalformedFrameException e) {

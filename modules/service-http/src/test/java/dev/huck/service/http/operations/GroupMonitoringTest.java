@@ -165,7 +165,8 @@ class GroupMonitoringTest {
 
     private static void assertNothingAboutGroups(HttpTestNode served) throws Exception {
         for (String text : List.of(
-                served.get("/metrics").replaceAll(".*huck_group_(unavailable|under_replicated|not_spread).*", ""),
+                served.get("/metrics")
+                        .replaceAll("# HELP .*|.*huck_group_(unavailable|under_replicated|not_spread).*", ""),
                 served.get("/readyz"),
                 served.get("/page/cluster").replaceAll("groups\":..\"name\":\"default\"|group_events\":\\[]", ""),
                 ask(served, "default", "info"))) {

@@ -150,7 +150,8 @@ public final class SimCluster {
     }
 
     private boolean isForGroups(byte[] frame) {
-        return profile.hasGroups && SimFrames.groupOf(frame) != 0;
+        long group = SimFrames.groupOf(frame);
+        return group == SimFrames.HEALTH || (profile.hasGroups && group != 0);
     }
 
     /** Whether the cluster may have groups other than the default group. */

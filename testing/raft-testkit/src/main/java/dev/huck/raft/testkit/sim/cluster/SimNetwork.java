@@ -182,7 +182,9 @@ public final class SimNetwork {
             damaged[random.nextInt(damaged.length)] ^= (byte) (1 << random.nextInt(8));
             scheduleDelivery(sender, target, damaged);
         }
-        if (profile.happens(random, SimFaultKind.STRANGER) && target.hasJoined()) {
+        if (profile.happens(random, SimFaultKind.STRANGER)
+                && target.hasJoined()
+                && SimFrames.groupOf(frame) != SimFrames.HEALTH) {
             scheduleDelivery(null, target, ForeignClusterFrameFactory.frame(frame, random));
         }
         double replays = profile.rate(SimFaultKind.REPLAY);
