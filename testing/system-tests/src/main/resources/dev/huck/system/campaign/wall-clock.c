@@ -1,10 +1,12 @@
-/* Adds an offset to the wall clock of a process that preloads this library. The monotonic clock and the times of files stay true.
+/* Adds an offset to the wall clock of a JVM that preloads this library. The monotonic clock and the times of files stay true.
  * The file that WALL_CLOCK_OFFSET names holds the offset in seconds, as a native 64-bit integer, and may change at any time. */
 #define _GNU_SOURCE
 #include <dlfcn.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <stdint.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/time.h>
 #include <time.h>
@@ -14,6 +16,8 @@ static const volatile int64_t *offset;
 static int (*true_clock)(clockid_t, struct timespec *);
 
 __attribute__((constructor)) static void map_offset(void) {
+  /* The launcher would take the jars for changed ones in another year, and create its class archive again. */
+  if (strcmp(program_invocation_short_name, "java") != 0) return;
   const char *path = getenv("WALL_CLOCK_OFFSET");
   int file = path ? open(path, O_RDONLY) : -1;
   void *mapped = mmap(NULL, sizeof *offset, PROT_READ, MAP_SHARED, file, 0);
