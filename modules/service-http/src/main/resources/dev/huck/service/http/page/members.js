@@ -140,15 +140,16 @@ function showLog(row, member, ruler) {
 function showLoad(row, member, cluster, metrics) {
   const own = member.isSilent || member.commands === undefined ? NaN : metrics.rateOf(member.address);
   const peak = Math.max(1, ...cluster.present.map((each) => metrics.rateOf(each.address)));
-  showMeter(row.load, own / peak, `${rate(own)} commands per second`);
+  const stored = member.health.disk_used_bytes ? `\n${size(member.health.disk_used_bytes)} stored` : '';
+  showMeter(row.load, own / peak, `${rate(own)} commands per second${stored}`);
 }
 
 /** A member that is down or of an earlier release reports none of these figures, and an unknown size is 0. */
 function showCapacity(row, member) {
-  const { disk_used_bytes: used, disk_free_bytes: free, disk_total_bytes: total } = member.health;
+  const { disk_free_bytes: free, disk_total_bytes: total } = member.health;
   const { heap_used_bytes: heap, heap_max_bytes: maxHeap, uptime_seconds: uptime } = member.health;
-  showMeter(row.disk, 1 - free / total, `${size(free)} free of ${size(total)}; this node uses ${size(used)}`);
-  showMeter(row.heap, heap / maxHeap, `${size(heap)} of ${size(maxHeap)}`);
+  showMeter(row.disk, 1 - free / total, `${size(free)} free\nof ${size(total)}`);
+  showMeter(row.heap, heap / maxHeap, `${size(heap)} used\nof ${size(maxHeap)}`);
   setText(row.uptime, uptime === undefined ? '–' : span(1000 * uptime));
   setText(row.version, member.health.version ?? (member.health.up ? 'not reported' : ''));
 }

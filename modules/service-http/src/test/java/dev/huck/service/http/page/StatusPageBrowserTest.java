@@ -14,6 +14,7 @@ import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.DataInput;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -162,7 +163,7 @@ class StatusPageBrowserTest {
                         + ".map(each => each.textContent)"));
         assertEquals("", browser.text("#members .log") + browser.text(".legend"));
         browser.awaitText("#members", "commands per second");
-        browser.awaitText("#members .capacity", "iB free of");
+        browser.awaitText("#members .capacity", "iB free");
         assertEquals("3", browser.evaluate("document.querySelectorAll('#ring .band').length"));
         assertTrue(browser.evaluate("document.querySelector('#ring .node').textContent")
                 .matches("term\\d+n1zone a"));
@@ -275,6 +276,24 @@ class StatusPageBrowserTest {
         assertEquals("–", browser.text("#members .capacity"));
         assertEquals("", browser.text("#problems") + browser.text("#notice"));
         assertEquals(List.of(), browser.consoleErrors());
+    }
+
+    @Test
+    void failingBackupsAreAWarningAndAnEventLongBeforeOneIsOverdue(@TempDir Path folder) throws IOException {
+        Path backups = folder.resolve("backups");
+        cluster = TestCluster.of(1, NoOpMachine::new)
+                .options(each -> each.id("n" + ++nodeCount).backupDirectory(backups));
+        start();
+        cluster.send("add");
+        open(0);
+        browser.awaitText("#backup", "The last backup is");
+        Files.move(backups, folder.resolve("gone"));
+        Files.createFile(backups);
+        cluster.send("add");
+        browser.awaitText("#headline.risk", "The cluster has 1 problem");
+        browser.awaitText("#problems .risk:last-child", "backup");
+        browser.awaitText("#members .warned", "backups");
+        browser.awaitText("#events .bad", "backup");
     }
 
     private void chooseCharts(String address) {
