@@ -178,7 +178,7 @@ public interface Node extends AutoCloseable {
 
     /**
      * Returns the recent outages and moves of all the cluster's groups, and the problems of its nodes and zones. A
-     * cluster with one group has only the latter, and notices them only when it is asked for its health.
+     * cluster with one group has only the latter.
      *
      * @return the newest events, oldest first; at most 200
      */

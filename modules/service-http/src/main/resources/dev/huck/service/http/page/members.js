@@ -136,7 +136,7 @@ function showLog(row, member, ruler) {
   );
 }
 
-/** The bar compares the member with the busiest one. A command counts on the node to which its client is connected. */
+/** The bar compares the member with the busiest one. */
 function showLoad(row, member, cluster, metrics) {
   const own = member.isSilent || member.commands === undefined ? NaN : metrics.rateOf(member.address);
   const peak = Math.max(1, ...cluster.present.map((each) => metrics.rateOf(each.address)));
