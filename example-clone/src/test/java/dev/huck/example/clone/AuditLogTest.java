@@ -225,6 +225,8 @@ class AuditLogTest {
             embedded.send("FLUSHALL", "x").toCompletableFuture().join();
         }
         assertLines("user=- addr=in-process command=\"FLUSHALL x\" outcome=failed error=\"ERR syntax error\"");
+        follower().snapshot().toCompletableFuture().join();
+        assertLines("user=- addr=in-process command=\"RAFTSNAPSHOT\" outcome=ok");
         Node leader = cluster.node(cluster.leader());
         leader.removeMember("nobody")
                 .exceptionally(e -> null)

@@ -216,6 +216,7 @@ class ShardedMigrationIT {
         System.out.println(KEYS + " keys are equal after " + rounds + " writes during the copy");
 
         Path dumps = folder.resolve("dumps");
+        run("export", "~/dumps").assertExits(2, "~ is not expanded");
         run("export", dumps).assertExits(0, "exported 4 dumps");
         assertEquals("OK", node.ask("SET", "late", 1));
         List<Object> words = new ArrayList<>(List.of("import", "--replace"));

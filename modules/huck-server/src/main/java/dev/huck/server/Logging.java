@@ -11,6 +11,8 @@ import org.slf4j.LoggerFactory;
 
 /** Configures logging to standard error. */
 final class Logging {
+    static final String AUDIT_LOGGER = "dev.huck.audit";
+
     private static volatile LogLevel level = LogLevel.NOTICE;
 
     private Logging() {}
@@ -31,7 +33,7 @@ final class Logging {
         context.getLogger("dev.huck").setLevel(wanted.level());
         // A client must not be able to turn the audit lines off, so only a start with quiet does that.
         if (wanted != LogLevel.QUIET) {
-            context.getLogger("dev.huck.audit").setLevel(Level.INFO);
+            context.getLogger(AUDIT_LOGGER).setLevel(Level.INFO);
         }
     }
 

@@ -23,7 +23,10 @@ final class RedisLogLayout extends LayoutBase<ILoggingEvent> {
 
     @Override
     public String doLayout(ILoggingEvent event) {
-        String group = event.getMDCPropertyMap().get("group");
+        // An audit line names its own group. The thread that writes it may belong to another one.
+        String group = Logging.AUDIT_LOGGER.equals(event.getLoggerName())
+                ? null
+                : event.getMDCPropertyMap().get("group");
         String message = (group == null ? "" : "[" + group + "] ") + event.getFormattedMessage();
         String line = line(event.getTimeStamp(), event.getLevel(), message);
         IThrowableProxy thrown = event.getThrowableProxy();

@@ -52,6 +52,14 @@ class RedisLogLayoutTest {
         assertTrue(line.endsWith(" * [orders] ready\n"), line);
     }
 
+    @Test
+    void auditLineDoesNotNameTheGroupOfItsThread() {
+        LoggingEvent event = new LoggingEvent(
+                "", new LoggerContext().getLogger(Logging.AUDIT_LOGGER), Level.INFO, "audit:", null, new Object[0]);
+        event.setMDCPropertyMap(Map.of("group", "shard-1"));
+        assertTrue(new RedisLogLayout().doLayout(event).endsWith(" * audit:\n"));
+    }
+
     private static String lineOf(Level level, String message, Throwable thrown) {
         return lineOf(level, message, thrown, Map.of());
     }

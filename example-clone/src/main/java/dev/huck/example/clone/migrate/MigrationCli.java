@@ -100,7 +100,8 @@ public final class MigrationCli {
                 : modes.contains("--merge") ? ExistingDataPolicy.MERGE : ExistingDataPolicy.REFUSE;
         String[] names = given.matchedPositionalValue(0, new String[0]);
         if (exports) {
-            DumpExporter.export(cluster.withShards(), path(names[0]), printer);
+            Path folder = path(names[0]);
+            DumpExporter.export(cluster.withShards(), folder, printer);
             return;
         } else if (program.equals("promote")) {
             warnOfEviction(cluster, printer);

@@ -333,8 +333,10 @@ public abstract class AbstractNode implements Node, Gateway {
 
     @Override
     public CompletionStage<Long> snapshot() {
-        return DeadlockCheckedFuture.of(
-                currentCluster().snapshot(), clients().runner().health()::isOnEngineThread);
+        return audited(
+                Command.of("raftsnapshot"),
+                DeadlockCheckedFuture.of(
+                        currentCluster().snapshot(), clients().runner().health()::isOnEngineThread));
     }
 
     @Override
@@ -343,7 +345,7 @@ public abstract class AbstractNode implements Node, Gateway {
     }
 
     /** Writes the audit line for a call of the API, as the command that does the same. */
-    protected final CompletionStage<Void> audited(Command equivalent, CompletionStage<Void> call) {
+    protected final <T> CompletionStage<T> audited(Command equivalent, CompletionStage<T> call) {
         return AuditLog.ofCall(clients().context().group().name(), equivalent, call);
     }
 
