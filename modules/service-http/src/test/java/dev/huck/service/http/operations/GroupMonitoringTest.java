@@ -116,7 +116,9 @@ class GroupMonitoringTest {
             Files.move(backups, volume.resolve("away"));
             Files.createFile(backups);
             until(() -> {
-                ask(served, "default", "add");
+                try (Client client = served.node.client()) {
+                    client.send("add").toCompletableFuture().join().orThrow();
+                }
                 return served.get("/metrics").contains("\nhuck_problems{kind=\"backups\"} 1\n");
             });
             assertContains("[-] The backups of node ", served.get("/clusterz"));
