@@ -269,11 +269,12 @@ public abstract class AbstractNode implements Node, Gateway {
                 host(), currentCluster(), clients().context().counters(), health()));
         GroupMonitor monitor = groupHost.monitor();
         ClusterHealth health = groupHost.latestHealth();
+        metrics.addAll(GroupMetricsCatalog.readProblems(health, status().id()));
         if (monitor != null) {
             metrics.addAll(GroupMetricsCatalog.read(monitor));
         }
         if (monitor != null || health != null) {
-            metrics.addAll(GroupMetricsCatalog.read(health, status().id()));
+            metrics.addAll(GroupMetricsCatalog.read(health));
         }
         return List.copyOf(metrics);
     }

@@ -122,14 +122,23 @@ final class GroupMetricsCatalog {
      * Returns the metrics of all the cluster's groups, whether or not this node has replicas of them.
      *
      * @param health null if it is unknown
-     * @param self the id of this node
      */
-    static List<Metric> read(@Nullable ClusterHealth health, String self) {
+    static List<Metric> read(@Nullable ClusterHealth health) {
         List<GroupHealth> groups = health == null ? List.of() : health.groups();
         return List.of(
                 problem(groups, Problem.UNAVAILABLE, "Whether the group has no leader with a quorum."),
                 problem(groups, Problem.UNDER_REPLICATED, "Whether the group has fewer healthy voters than it should."),
-                problem(groups, Problem.NOT_SPREAD, "Whether the group would lose its majority with one zone."),
+                problem(groups, Problem.NOT_SPREAD, "Whether the group would lose its majority with one zone."));
+    }
+
+    /**
+     * Returns the metrics that the cluster's health gives every node, also with one group.
+     *
+     * @param health null if it is unknown
+     * @param self the id of this node
+     */
+    static List<Metric> readProblems(@Nullable ClusterHealth health, String self) {
+        return List.of(
                 new Metric(
                         "huck_problems",
                         Metric.Type.GAUGE,
