@@ -94,6 +94,7 @@ class RestoredNamespaceTest {
     }
 
     @Test
+    @Tag("long")
     void lockIsGrantedOnceTheTimeToLiveHasPassed() throws Exception {
         cluster.createGroup("shop", Groups.DEFAULT, 0);
         long renewed = System.nanoTime();
@@ -121,6 +122,7 @@ class RestoredNamespaceTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("long")
     void successorOfALostNamespaceWaitsForTheLongestTimeToLiveThatItMayHaveHad(boolean hasBackup) throws Exception {
         cluster.createGroup("shop", Groups.DEFAULT, 2);
         ask(

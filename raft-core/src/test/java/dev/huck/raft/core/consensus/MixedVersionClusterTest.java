@@ -13,6 +13,7 @@ import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
 import dev.huck.raft.core.model.cluster.RejectionReason;
 import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.raft.core.testing.ScriptedRaftDriver;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -146,5 +147,25 @@ class MixedVersionClusterTest {
         List<RaftEffect.MembershipChangeEnded> ended = leader.effectsOfType(RaftEffect.MembershipChangeEnded.class);
         assertEquals(RejectionReason.INCOMPATIBLE, ended.get(1).reason());
         assertEquals(RejectionReason.INCOMPATIBLE, ended.get(2).reason());
+    }
+
+    /** A released leader records all versions that a new member supports, also if that member is to hold the one in use. */
+    @Test
+    void leaderRaisesTheVersionNoFurtherThanItOffersWhateverItsEntrySays() {
+        ScriptedRaftDriver driver = new ScriptedRaftDriver();
+        Raft leader = driver.leader(Member.VotingStatus.VOTER);
+        driver.run(leader, 200);
+        leader.machineMax(2);
+        driver.step(
+                leader,
+                new RaftEvent.ChangeMembers(
+                        1,
+                        ConfigurationChange.of(new ConfigurationChange.Update(
+                                1, "host:1", new Member.SupportedVersions(1, 4, 1, 3)))));
+        driver.run(leader, 1_000);
+        assertEquals(2, leader.configuration().machine());
+        leader.machineMax(3);
+        driver.run(leader, 1_000);
+        assertEquals(3, leader.configuration().machine());
     }
 }

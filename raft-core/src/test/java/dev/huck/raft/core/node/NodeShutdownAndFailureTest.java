@@ -125,6 +125,7 @@ class NodeShutdownAndFailureTest {
 
     /** A joining node's first task for the log thread is to change from its own durability to the default. */
     @Test
+    @Timeout(20)
     void logThreadThatFailsWhileTheNodeIsConstructedStopsTheNode() {
         CompletableFuture<EventThread> logThread = new CompletableFuture<>();
         NodeTestEnvironment world =
@@ -156,7 +157,10 @@ class NodeShutdownAndFailureTest {
                         return super.random();
                     }
                 };
-        RaftNode node = world.open(Options.builder().join("127.0.0.1:2").durability(Durability.LOW));
+        RaftNode node = world.open(Options.builder()
+                .join("127.0.0.1:2")
+                .joinTimeout(Duration.ofHours(1))
+                .durability(Durability.LOW));
         HuckException stopped = assertThrows(HuckException.class, node::awaitClose);
         assertTrue(String.valueOf(stopped.getMessage()).contains("planned"), stopped.getMessage());
     }

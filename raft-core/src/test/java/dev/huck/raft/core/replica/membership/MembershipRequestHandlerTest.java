@@ -175,6 +175,18 @@ class MembershipRequestHandlerTest {
     }
 
     @Test
+    void requestToJoinOffersNoNewerVersionThanTheOneInUseEvenIfItIsRepeated() {
+        Member newcomer = joining(9).at("host:9", new Member.SupportedVersions(1, 2, 1, 3));
+        Configuration current = two;
+        for (int request = 0; request < 2; request++) {
+            handler.onJoinRequest(new JoinRequest(newcomer, false, false), 0, viewWithLeader(1, current));
+            ConfigurationChange change = ((RaftEvent.ChangeMembers) proposed.get(request)).change();
+            current = MembershipChangePlan.of(current, change).next();
+            assertEquals(1, current.member(9).versions().machineMax());
+        }
+    }
+
+    @Test
     void delayedRemovalDoesNotRemoveANewMemberWithTheSameId() {
         CompletableFuture<Void> ended = new CompletableFuture<>();
         handler.change(
