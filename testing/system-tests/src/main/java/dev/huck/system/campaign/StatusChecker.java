@@ -108,7 +108,11 @@ final class StatusChecker {
             Object reply = null;
             for (NodeProcess node : nodes) {
                 try (RespTestClient wire = new RespTestClient(node.host(), node.port(), TIMEOUT_MILLIS)) {
-                    while (!keys.isEmpty() && "OK".equals(reply = wire.call("SET", keys.get(0), VALUE))) {
+                    while (!keys.isEmpty()) {
+                        reply = wire.call("SET", keys.get(0), VALUE);
+                        if (!"OK".equals(reply)) {
+                            break;
+                        }
                         keys.remove(0);
                     }
                 } catch (IOException e) {
