@@ -22,7 +22,7 @@ public final class GroupDirectoryCodec {
     private static final byte EXTENDED_FORMAT = 7;
 
     /** The tag of an extended directory that ends with the leases of former groups. */
-    private static final byte LEASES_FORMAT = 'L';
+    private static final byte LEASES_FORMAT = 'F';
 
     private static final List<ReplicaRecord.State> STATES = List.of(ReplicaRecord.State.values());
 
