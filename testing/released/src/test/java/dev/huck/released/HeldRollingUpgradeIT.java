@@ -38,6 +38,7 @@ class HeldRollingUpgradeIT {
 
     private String program = "";
     private String protocol = "";
+    private boolean hasSegmentLog;
     private List<String> released = List.of();
     private @Nullable Object machineVersion;
 
@@ -59,6 +60,7 @@ class HeldRollingUpgradeIT {
             throws Exception {
         program = launcher;
         protocol = release.property("protocol");
+        hasSegmentLog = release.has("jars/log-segment.jar");
         released = program.equals(COORDINATOR) ? release.coordinatorCommand(Engine.HUCK) : release.cloneCommand();
         boolean hasGroups = release.supports(Layout.SHARDS, Engine.HUCK);
         boolean hasShard = hasGroups && !program.equals(COORDINATOR);
@@ -116,6 +118,7 @@ class HeldRollingUpgradeIT {
             }
             RollingUpgradeIT.transferLeadership(cluster, c);
             assertHasLastWrite(c);
+            RollingUpgradeIT.transferLeadership(cluster, d);
             assertHasLastWrite(d);
             assertEquals(4, cluster.alive().size());
         }
@@ -144,8 +147,9 @@ class HeldRollingUpgradeIT {
         return new ClusterProcesses(folder.resolve(name), options).launcher(program);
     }
 
-    private static NodeProcess prepare(ClusterProcesses cluster, String id) throws Exception {
-        return cluster.prepare(cluster.options()).withOption("--id", id);
+    private NodeProcess prepare(ClusterProcesses cluster, String id) throws Exception {
+        NodeProcess node = cluster.prepare(cluster.options()).withOption("--id", id);
+        return hasSegmentLog ? node : node.withOption("--backend", "lmdb");
     }
 
     private NodeProcess hold(NodeProcess node) {
