@@ -14,6 +14,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import org.awaitility.core.ConditionTimeoutException;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.chrome.ChromeDriver;
@@ -127,11 +128,20 @@ final class HeadlessBrowser implements AutoCloseable {
                 .toList();
     }
 
+    /** A failure includes the page's notice and the browser's log, which tell why a page has stayed empty. */
     void awaitText(String selector, String expected) {
-        polling(selector).untilAsserted(() -> {
-            String actual = text(selector);
-            assertTrue(actual.contains(expected), "should contain '" + expected + "' but is '" + actual + "'");
-        });
+        try {
+            polling(selector).untilAsserted(() -> {
+                String actual = text(selector);
+                assertTrue(actual.contains(expected), "should contain '" + expected + "' but is '" + actual + "'");
+            });
+        } catch (ConditionTimeoutException e) {
+            List<LogEntry> log = driver.manage().logs().get(LogType.BROWSER).getAll();
+            throw new AssertionError(
+                    e.getMessage() + "; notice: '" + text("#notice") + "'; browser's log: "
+                            + log.stream().limit(5).toList(),
+                    e);
+        }
     }
 
     static void await(String description, Callable<Boolean> condition) {
