@@ -3,6 +3,8 @@ package dev.huck.system.campaign;
 import dev.huck.harness.Await;
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.NodeProcess;
+import dev.huck.harness.RespTestClient;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -132,11 +134,10 @@ final class MixFaultInjector {
         clocks.set(victim, seconds);
         if (restarts) {
             victim.start();
-        } else if (random.nextInt(3) == 0) {
-            // The leadership passes to the victim, or away from it. A refusal only leaves the simpler case.
-            NodeProcess leader = cluster.awaitLeader();
-            NodeProcess next = leader == victim ? witness : victim;
-            journal.note("RAFT TRANSFER " + next.address() + ": " + leader.result("RAFT", "TRANSFER", next.address()));
+        }
+        // A leader stamps the entries, so its clock can do the most harm.
+        if (random.nextInt(3) > 0) {
+            makeLeader(victim, mix.shards() == 0 ? "default" : "shard-" + random.nextInt(mix.shards()));
         }
         Thread.sleep(LASTING_MILLIS);
         if (Math.abs(seconds) > 2) {
@@ -146,6 +147,19 @@ final class MixFaultInjector {
             clocks.set(victim, 0);
             clockCorrectedNanos = System.nanoTime();
         };
+    }
+
+    /** Asks every other node to hand a group over to this one. Only the leader can, and a refusal leaves the simpler case. */
+    private void makeLeader(NodeProcess node, String group) throws Exception {
+        MixCluster.awaitReady(node);
+        for (NodeProcess other : cluster.others(node)) {
+            try (RespTestClient wire = new RespTestClient(other.host(), other.port(), 20_000)) {
+                wire.call("RAFT", "GROUP", "USE", group);
+                journal.note("RAFT TRANSFER of " + group + ": " + wire.call("RAFT", "TRANSFER", node.address()));
+            } catch (IOException e) {
+                journal.note("RAFT TRANSFER of " + group + ": " + e);
+            }
+        }
     }
 
     private InjectedFault.Healer brokenLink(NodeProcess one, NodeProcess other, NodeProcess witness) throws Exception {
