@@ -136,7 +136,7 @@ class RaftTest {
         assertEquals(position, raft().last());
         assertEquals(position, raft().snapshot());
         assertEquals(configuration, raft().configuration());
-        assertEquals(stamp, raft().stamp(0));
+        assertEquals(stamp, raft().newestWallStamp());
     }
 
     @Test

@@ -151,8 +151,17 @@ public final class ClockPoller {
             // down.
             boolean isAsked = configuration.isVoter(member.storeId()) || !clock.isAgreed();
             if (isSupported && isAsked && member.storeId() != raft.storeId()) {
-                peers.send(member.address(), 0, new StatusRequest(lastCall));
+                ask(member);
             }
+        }
+    }
+
+    /** A member that has moved may be known only by the address from which it last sent. */
+    private void ask(Member member) {
+        peers.send(member.address(), 0, new StatusRequest(lastCall));
+        String heard = peers.lastKnownAddressOf(member.storeId());
+        if (heard != null && !heard.equals(member.address())) {
+            peers.send(heard, 0, new StatusRequest(lastCall));
         }
     }
 
@@ -173,7 +182,8 @@ public final class ClockPoller {
     public void onReply(StatusReply reply) {
         ClockComparison round = rounds.get(reply.call());
         Configuration configuration = configuration();
-        if (round == null || configuration.member(reply.storeId()) == null) {
+        // This node gets its own request if it has taken the address of another member.
+        if (round == null || reply.storeId() == raft.storeId() || configuration.member(reply.storeId()) == null) {
             return;
         }
         long now = environment.nanoTime();

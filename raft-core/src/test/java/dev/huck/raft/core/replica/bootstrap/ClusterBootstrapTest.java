@@ -101,6 +101,11 @@ class ClusterBootstrapTest {
         }
 
         @Override
+        public long timeAmong(Configuration first) {
+            return 1;
+        }
+
+        @Override
         public void write(ClusterBootstrap.FileTask work, Runnable then) {
             thread.execute(() -> {
                 assertDoesNotThrow(work::run);
