@@ -233,7 +233,7 @@ public final class HealthPoller implements ClusterHealthSource {
                 }
             }
         }
-        schedule(timeoutNanos() / REQUESTS_PER_POLL, () -> {
+        schedule(requestIntervalNanos(node), () -> {
             poll.timeouts++;
             if (!finishIfComplete(poll)) {
                 request(poll);
@@ -241,7 +241,12 @@ public final class HealthPoller implements ClusterHealthSource {
         });
     }
 
-    private long timeoutNanos() {
+    /** Returns the time after which a poll repeats its requests. */
+    static long requestIntervalNanos(LocalNode node) {
+        return timeoutNanos(node) / REQUESTS_PER_POLL;
+    }
+
+    private static long timeoutNanos(LocalNode node) {
         return Math.max(INTERVAL_NANOS, node.electionTimeoutNanos());
     }
 
@@ -297,7 +302,7 @@ public final class HealthPoller implements ClusterHealthSource {
         long now = node.nanoTime();
         GroupDirectory directory = node.directory();
         Set<String> overdue = leaderlessSince.entrySet().stream()
-                .filter(since -> now - since.getValue() >= TIMEOUTS_PER_ELECTION * timeoutNanos())
+                .filter(since -> now - since.getValue() >= TIMEOUTS_PER_ELECTION * timeoutNanos(node))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
         boolean areLinksSettled = addOwnLinks(poll);

@@ -15,8 +15,10 @@ final class HealthResponder {
     /** The periodic requests of all members share one report, whose cost grows with the number of replicas. */
     private static final long REPORT_MAX_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** How long the reply to a fresh request waits for this node's links to be confirmed. The requester asks again. */
-    private static final long CONFIRMATION_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** A member that has answered this recently needs no probe. */
+    private static final long RECENT_ANSWER_NANOS = LinkMonitor.CONFIRMED_NANOS / 2;
+
+    private static final long MIN_CONFIRMATION_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final HealthPoller.LocalNode node;
     private final EventThread thread;
@@ -58,7 +60,7 @@ final class HealthResponder {
 
     void onRequest(HealthFrame request) {
         if (request.type() != HealthFrame.Type.FRESH_REQUEST) {
-            reply(request, false);
+            reply(request, false, node.nanoTime() - LinkMonitor.CONFIRMED_NANOS);
             return;
         }
         waiting.add(request);
@@ -73,7 +75,7 @@ final class HealthResponder {
         NodeStatus status = node.status();
         probedAt = node.nanoTime();
         List<MemberInfo> stale = peers(status).stream()
-                .filter(peer -> !links.hasAnsweredSince(peer, probedAt - LinkMonitor.CONFIRMED_NANOS / 2))
+                .filter(peer -> !links.hasAnsweredSince(peer, probedAt - RECENT_ANSWER_NANOS))
                 .toList();
         awaited = stale.stream()
                 .filter(peer -> links.stateOf(peer, probedAt).carriesSmallFrames())
@@ -82,10 +84,18 @@ final class HealthResponder {
             node.send(
                     peer.address(), request(status, HealthFrame.Type.PERIODIC_REQUEST, HealthFrame.SMALL_PROBE, null));
         }
-        timer = thread.schedule(CONFIRMATION_TIMEOUT_NANOS, () -> {
+        timer = thread.schedule(confirmationTimeoutNanos(), () -> {
             replyToWaiting();
             onUnconfirmed.run();
         });
+    }
+
+    /**
+     * Returns how long the reply to a fresh request waits for this node's links to be confirmed. A later answer must still be
+     * recent when the requester asks again, or a slow link would never count.
+     */
+    private long confirmationTimeoutNanos() {
+        return Math.max(MIN_CONFIRMATION_TIMEOUT_NANOS, HealthPoller.requestIntervalNanos(node) - RECENT_ANSWER_NANOS);
     }
 
     /** Sends the waiting replies once all probed members have answered. */
@@ -98,17 +108,20 @@ final class HealthResponder {
 
     private void replyToWaiting() {
         timer = null;
+        // The wait for a silent member must not outdate the answers of the others.
+        long now = node.nanoTime();
+        long since = now - Math.max(LinkMonitor.CONFIRMED_NANOS, now - probedAt + RECENT_ANSWER_NANOS);
         for (int i = 0; i < waiting.size(); i++) {
-            reply(waiting.get(i), i == 0);
+            reply(waiting.get(i), i == 0, since);
         }
         waiting.clear();
     }
 
-    private void reply(HealthFrame request, boolean isFresh) {
+    /** @param since an answer at or after this time confirms a link */
+    private void reply(HealthFrame request, boolean isFresh, long since) {
         NodeStatus status = node.status();
-        NodeReport own = request.poll() < 0
-                ? NodeReport.EMPTY
-                : report(isFresh).withLinks(links.states(peers(status), node.nanoTime() - LinkMonitor.CONFIRMED_NANOS));
+        NodeReport own =
+                request.poll() < 0 ? NodeReport.EMPTY : report(isFresh).withLinks(links.states(peers(status), since));
         Detour came = request.detour();
         Detour back = came == null ? null : new Detour(came.via(), request.storeId());
         byte[] frame = new HealthFrame(

@@ -165,6 +165,21 @@ class PartialLinksTest {
         assertEquals(Set.of(), cluster.everReported);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1_200, 2_000, 3_000, 5_000, 10_000})
+    void nodeMayStopOnASlowNetworkWithLongElectionTimeouts(int electionTimeoutMillis) {
+        cluster = new PolledCluster("a", "b", "c", "d", "e");
+        cluster.delayMillis = 70;
+        cluster.electionTimeoutMillis = electionTimeoutMillis;
+        for (int i = 0; i < 5; i++) {
+            cluster.pass(7_300);
+            assertEquals(Optional.empty(), cluster.poll("a").objectionToStopping(List.of("a")));
+        }
+        cluster.pass(600);
+        cluster.stop("e");
+        assertEquals(Optional.empty(), cluster.poll("a").objectionToStopping(List.of("a")));
+    }
+
     @Test
     void idleClusterSendsTwoKilobytesASecondOverEachLink() {
         cluster.pass(60_000);

@@ -46,6 +46,7 @@ final class PolledCluster {
     GroupDirectory directory = GroupDirectory.EMPTY;
     Function<String, List<ReplicaState>> replicas;
     int delayMillis = 1;
+    int electionTimeoutMillis = 1_000;
     long sentBytes;
 
     private final List<String> ids;
@@ -83,7 +84,7 @@ final class PolledCluster {
 
     ClusterHealth poll(String id) {
         CompletableFuture<ClusterHealth> health = pollerOf(id).poll().toCompletableFuture();
-        for (int step = 0; step < 250 && !health.isDone(); step++) {
+        for (int step = 0; step < electionTimeoutMillis / 4 && !health.isDone(); step++) {
             pass(10);
         }
         assertTrue(health.isDone());
@@ -109,7 +110,7 @@ final class PolledCluster {
 
         @Override
         public long electionTimeoutNanos() {
-            return 1000 * MILLI;
+            return electionTimeoutMillis * MILLI;
         }
 
         @Override
