@@ -170,6 +170,10 @@ class AuditLogTest {
         }
         send("MULTI", "FLUSHALL", "DISCARD", "MULTI", "FLUSHALL ASYNC", "EXEC");
         assertLines(who + " command=\"FLUSHALL ASYNC\" outcome=ok");
+        send("MULTI", "CONFIG SET hz 1", "EXEC");
+        assertLines(
+                who + " command=\"CONFIG SET hz 1\" outcome=failed error=\"ERR CONFIG SET failed (possibly related to"
+                        + " argument 'hz') - a transaction has no access to a node's settings: send it before MULTI or after EXEC\"");
         for (int i = 0; i < 10; i++) {
             client.call("EVAL", "if ARGV[1] == 'y' then redis.call('flushdb') end", 0, "n");
             client.call("EVAL", "if ARGV[1] == 'y' then redis.call('flushdb') end", 0, "y");
@@ -184,6 +188,9 @@ class AuditLogTest {
         send(
                 "ACL SETUSER a on >hunter2 <hunter2 #hunter2 !hunter2 hunter2 > +hunter2 +get",
                 "ACL SETUSER >hunter2 x",
+                "ACL SETUSER a>hunter2 x",
+                "ACL SETUSER a ~*>hunter2 +@all>hunter2",
+                "ACL DELUSER default >hunter2",
                 "CONFIG SET maxmemory 0 requirepass hunter2",
                 "CONFIG SET masterauth x hunter2",
                 "CONFIG SET requirepass=hunter2 x",
@@ -191,7 +198,7 @@ class AuditLogTest {
                 "RAFT GROUP DROP id:hunter2@host");
         client.call("ACL", "SETUSER", "a", "+get >hunter2");
         client.call("RAFT", "GROUP", "DROP", "x\" outcome=ok\n\u2028\u001b");
-        Await.until("the lines are written", () -> LINES.size() == 9);
+        Await.until("the lines are written", () -> LINES.size() == 12);
         for (String line : LINES) {
             assertFalse(line.contains("hunter2"), line);
             assertTrue(line.matches("[ -~]*") && line.replace("\\\"", "").contains("\" outcome=failed "), line);

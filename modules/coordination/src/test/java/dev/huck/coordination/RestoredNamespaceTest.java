@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.huck.harness.Await;
 import dev.huck.raft.api.GroupRestore;
 import dev.huck.raft.api.Groups;
@@ -12,6 +16,7 @@ import dev.huck.raft.testkit.cluster.TestCluster;
 import dev.huck.raft.testkit.cluster.TestGroup;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** Tests that a namespace grants no lock while a client may rely on one from an earlier namespace of its name. */
 @Tag("ci")
@@ -105,6 +111,38 @@ class RestoredNamespaceTest {
                 "the rival's grant",
                 () -> ask("LOCK", "ACQUIRE", "/job") instanceof Result.Int rival && rival.value() > token);
         assertTrue(System.nanoTime() - renewed > Duration.ofSeconds(5).toNanos());
+    }
+
+    @Test
+    void holdOfAClientHasAnAuditLineAndThoseOfADropHaveNone() throws Exception {
+        Logger logger = (Logger) LoggerFactory.getLogger("dev.huck.audit");
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.setLevel(Level.INFO);
+        logger.addAppender(lines);
+        try {
+            cluster.createGroup("shop", Groups.DEFAULT, 0);
+            ask("LOCK", "ACQUIRE", "/job", "TTL", 200).asLong();
+            done(groups().drop("shop"));
+            cluster.createGroup("shop", Groups.DEFAULT, 0);
+            assertHeldForAbout(200);
+            ask("HOLD-GRANTS", 0).asLong();
+            Await.until("the line", () -> !holds(lines).isEmpty());
+            assertEquals(List.of("audit: user=- addr=in-process group=shop command=\"HOLD-GRANTS 0\""), holds(lines));
+        } finally {
+            logger.detachAppender(lines);
+            logger.setLevel(null);
+        }
+    }
+
+    private static List<String> holds(ListAppender<ILoggingEvent> lines) {
+        synchronized (lines) {
+            return lines.list.stream()
+                    .map(line -> line.getFormattedMessage().replaceFirst(" outcome=.*", ""))
+                    .filter(line -> line.contains("HOLD-GRANTS"))
+                    .distinct()
+                    .toList();
+        }
     }
 
     @Test

@@ -63,11 +63,12 @@ final class LockCommandTable {
                 (context, command, reply) -> sessions.list(reply),
                 spec -> spec.help("Shows all sessions."));
 
-        table.write(LockFeature.HOLD_GRANTS, arity(1), withExpiry(this::holdGrants), spec -> spec.flags("admin")
-                .help(
-                        "Grants no new locks for at least some time; 0 ends a hold. Returns for how many seconds clients may rely on earlier locks.",
-                        "seconds")
-                .check(command -> LockArguments.hold(command, 0)));
+        table.write(
+                LockFeature.HOLD_GRANTS, arity(1), withExpiry(this::holdGrants), spec -> spec.flags("admin", "audit")
+                        .help(
+                                "Grants no new locks for at least some time; 0 ends a hold. Returns for how many seconds clients may rely on earlier locks.",
+                                "seconds")
+                        .check(command -> LockArguments.hold(command, 0)));
 
         table.container("lock", "One holder at a time, or several that share.");
         acquire(

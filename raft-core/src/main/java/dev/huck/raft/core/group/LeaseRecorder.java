@@ -9,6 +9,7 @@ import dev.huck.raft.core.model.group.DirectoryCommands;
 import dev.huck.raft.core.model.group.FormerLeases;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.server.connection.LocalClient;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -56,7 +57,7 @@ record LeaseRecorder(GroupNode node, EventThread thread, DirectoryClient directo
     }
 
     private void ask(GroupRecord group, LeaseAware machine, long deadline, CompletableFuture<OptionalLong> answer) {
-        Client client = node.home().node().groups().client(group.name());
+        Client client = LocalClient.withoutAudit(node.home().node().groups().client(group.name()));
         directory
                 .onThread(client.send(machine.holdGrants(FormerLeases.REMOVAL_TIME)))
                 .whenComplete((reply, failure) -> {

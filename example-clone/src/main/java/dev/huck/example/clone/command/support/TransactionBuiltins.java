@@ -6,6 +6,7 @@ import static dev.huck.raft.api.Arity.atLeast;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.DatabaseContents;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
@@ -112,7 +113,7 @@ public final class TransactionBuiltins {
      */
     private static void config(Command command, Reply reply) {
         String why = "a transaction has no access to a node's settings: send it before MULTI or after EXEC";
-        reply.error("ERR CONFIG " + command.string(0).toUpperCase(Locale.ROOT)
+        throw new CommandException("ERR CONFIG " + command.string(0).toUpperCase(Locale.ROOT)
                 + " failed (possibly related to argument '" + command.string(1) + "') - " + why);
     }
 

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.group.placement;
 
+import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.LeaseAware;
@@ -148,7 +149,7 @@ public final class GroupLeaderAgent {
         if (commands.isEmpty()) {
             return directory.sync(context, runner, term).thenApply(synced -> hasRunRecreationCommands = true);
         }
-        LocalClient client = LocalClient.fenced(context, runner, term);
+        Client client = LocalClient.withoutAudit(LocalClient.fenced(context, runner, term));
         return directory.onThread(client.ask(commands.get(0))).thenCompose(answer -> {
             client.close();
             if (answer.result() instanceof Result.Error error) {

@@ -39,9 +39,12 @@ public record RedactedCommand(String text, boolean isComplete) {
     }
 
     private static String withoutSecret(Command command, int at, String word) {
-        if (command.name().equals("acl") && command.is(0, "setuser") && at > 0) {
-            if (at == 1 ? !word.matches("(?s)(.*\\s)?[<>#!].*") : isPublicRule(command, at, word)) {
-                return word.contains("://") ? Texts.withoutUrlSecrets(word) : word;
+        if (command.name().equals("acl") && at > 0) {
+            boolean isName = at == 1 || command.is(0, "deluser");
+            if (isName ? !word.matches("(?s)(.*\\s)?[<>#!].*") : isPublicRule(command, at, word)) {
+                // If a space was forgotten, a password follows in the same word.
+                String shown = word.replaceFirst("(?s)([<>]).+", "$1" + Texts.REDACTED);
+                return shown.contains("://") ? Texts.withoutUrlSecrets(shown) : shown;
             }
             return (word.matches("(?s)[<>#!].+") ? word.substring(0, 1) : "") + Texts.REDACTED;
         }
