@@ -4,12 +4,12 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * An outage or a move of groups, or a problem of a node or a zone, as one node has observed it; see {@link Node#pastGroupEvents}.
+ * An outage or a move of groups, as one node has observed it; see {@link Node#pastGroupEvents}.
  *
  * @param number the event's sequence number among the node's group events, from 1
  * @param time when the node observed the event, by its clock
  * @param type what has happened
- * @param groups the names of the groups to which it has happened; empty for an event of a node or a zone
+ * @param groups the names of the groups to which it has happened
  * @param description a sentence for operators
  */
 public record GroupEvent(long number, Instant time, Type type, List<String> groups, String description) {
@@ -25,14 +25,6 @@ public record GroupEvent(long number, Instant time, Type type, List<String> grou
         /** The groups have a leader again after they were unavailable. */
         AVAILABLE,
         /** The group has finished a move to other nodes. */
-        MOVED,
-        /** A node has a new {@link NodeProblem}, such as being down. */
-        PROBLEM_BEGAN,
-        /** A member no longer has a {@link NodeProblem}. */
-        PROBLEM_ENDED,
-        /** No node of a zone responds. */
-        ZONE_DOWN,
-        /** A node of a zone that was down responds. */
-        ZONE_UP
+        MOVED
     }
 }

@@ -177,12 +177,20 @@ public interface Node extends AutoCloseable {
     }
 
     /**
-     * Returns the recent outages and moves of all the cluster's groups, and the problems of its nodes and zones. A
-     * cluster with one group has only the latter.
+     * Returns the recent outages and moves of all the cluster's groups. A cluster with one group has none.
      *
      * @return the newest events, oldest first; at most 200
      */
     default List<GroupEvent> pastGroupEvents() {
+        return List.of();
+    }
+
+    /**
+     * Returns when the recent problems of all the cluster's nodes, links and zones began and ended.
+     *
+     * @return the newest events, oldest first; at most 200
+     */
+    default List<ProblemEvent> pastProblemEvents() {
         return List.of();
     }
 

@@ -10,6 +10,7 @@ import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.ProblemEvent;
 import dev.huck.raft.api.internal.MemorySharing;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.core.engine.ClusterHealthSource;
@@ -158,6 +159,11 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
     /** See {@link dev.huck.raft.api.Node#pastGroupEvents}. */
     public List<GroupEvent> pastEvents() {
         return events.events();
+    }
+
+    /** See {@link dev.huck.raft.api.Node#pastProblemEvents}. */
+    public List<ProblemEvent> pastProblemEvents() {
+        return events.problemEvents();
     }
 
     boolean isStopping() {

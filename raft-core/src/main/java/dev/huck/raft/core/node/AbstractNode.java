@@ -15,6 +15,7 @@ import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.ProblemEvent;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.internal.DeadlockCheckedFuture;
 import dev.huck.raft.api.spi.ClientConnection;
@@ -306,6 +307,11 @@ public abstract class AbstractNode implements Node, Gateway {
     @Override
     public List<GroupEvent> pastGroupEvents() {
         return groupHost.pastEvents();
+    }
+
+    @Override
+    public List<ProblemEvent> pastProblemEvents() {
+        return groupHost.pastProblemEvents();
     }
 
     @Override

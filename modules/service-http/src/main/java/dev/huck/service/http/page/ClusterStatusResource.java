@@ -16,6 +16,7 @@ import dev.huck.raft.api.NodeEvent.ConfigurationChanged;
 import dev.huck.raft.api.NodeEvent.RoleChanged;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.PastEvent;
+import dev.huck.raft.api.ProblemEvent;
 import dev.huck.service.http.Request;
 import dev.huck.service.http.Resource;
 import dev.huck.service.http.Response;
@@ -33,13 +34,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Serves the data of the status page as JSON. {@code ?after=N} omits the events up to number N, {@code ?group_after=N} does so for the events of groups, and {@code ?rights}
- * adds the actions that the user may perform.
+ * Serves the data of the status page as JSON. {@code ?after=N} omits the events up to number N, {@code ?group_after=N} and
+ * {@code ?problem_after=N} do so for the events of groups and of problems, and {@code ?rights} adds the actions that the user may perform.
  */
 final class ClusterStatusResource implements Resource {
     private static final JsonFactory JSON = new JsonFactory();
-    private static final Set<GroupEvent.Type> BAD_EVENTS =
-            Set.of(GroupEvent.Type.UNAVAILABLE, GroupEvent.Type.PROBLEM_BEGAN, GroupEvent.Type.ZONE_DOWN);
+    private static final Set<ProblemEvent.Type> BAD_EVENTS =
+            Set.of(ProblemEvent.Type.PROBLEM_BEGAN, ProblemEvent.Type.ZONE_DOWN);
 
     private final MemberReportCache reports;
     private final ClusterHealthCache health;
@@ -129,9 +130,7 @@ final class ClusterStatusResource implements Resource {
             }
             json.writeEndArray();
         }
-        long after = request.query("after")
-                .map(ClusterStatusResource::parseEventNumber)
-                .orElse(0L);
+        long after = lastSeen(request, "after");
         List<PastEvent> past = request.node().pastEvents();
         json.writeNumberField(
                 "newest", past.isEmpty() ? 0 : past.get(past.size() - 1).number());
@@ -143,13 +142,12 @@ final class ClusterStatusResource implements Resource {
         }
         json.writeEndArray();
         writeGroupEvents(json, request);
+        writeProblemEvents(json, request);
         json.writeEndObject();
     }
 
     private static void writeGroupEvents(JsonGenerator json, Request request) throws IOException {
-        long after = request.query("group_after")
-                .map(ClusterStatusResource::parseEventNumber)
-                .orElse(0L);
+        long after = lastSeen(request, "group_after");
         json.writeArrayFieldStart("group_events");
         for (GroupEvent event : request.node().pastGroupEvents()) {
             if (event.number() > after) {
@@ -157,11 +155,33 @@ final class ClusterStatusResource implements Resource {
                 json.writeNumberField("group_number", event.number());
                 json.writeNumberField("time", event.time().toEpochMilli());
                 json.writeStringField("text", event.description());
+                json.writeBooleanField("bad", event.type() == GroupEvent.Type.UNAVAILABLE);
+                json.writeEndObject();
+            }
+        }
+        json.writeEndArray();
+    }
+
+    private static void writeProblemEvents(JsonGenerator json, Request request) throws IOException {
+        long after = lastSeen(request, "problem_after");
+        json.writeArrayFieldStart("problem_events");
+        for (ProblemEvent event : request.node().pastProblemEvents()) {
+            if (event.number() > after) {
+                json.writeStartObject();
+                json.writeNumberField("problem_number", event.number());
+                json.writeNumberField("time", event.time().toEpochMilli());
+                json.writeStringField("text", event.description());
                 json.writeBooleanField("bad", BAD_EVENTS.contains(event.type()));
                 json.writeEndObject();
             }
         }
         json.writeEndArray();
+    }
+
+    private static long lastSeen(Request request, String parameter) {
+        return request.query(parameter)
+                .map(ClusterStatusResource::parseEventNumber)
+                .orElse(0L);
     }
 
     /**

@@ -45,8 +45,10 @@ function showLeaderHistory(events, now, members) {
   setText(byId('since'), `${span(shown)} ago`);
 }
 
+const isOfCluster = (event) => event.group_number || event.problem_number;
+
 /** A node's own events name members by their addresses, and the page by their ids. */
-const textOf = (event) => (event.group_number ? event.text : event.text.replace(/[^\s,()]+/g, name));
+const textOf = (event) => (isOfCluster(event) ? event.text : event.text.replace(/[^\s,()]+/g, name));
 
 /** A change of members takes several configurations. Keeps those that name other members, and of a series only the last. */
 function withoutRepeats(events) {
@@ -57,9 +59,9 @@ function withoutRepeats(events) {
 
 /** A leader notices a silent member itself, at about the time at which the cluster's health does. */
 function withoutDuplicates(events) {
-  const ofCluster = events.filter((event) => event.group_number);
+  const ofCluster = events.filter(isOfCluster);
   const isDuplicate = (event) => ofCluster.some((other) => Math.abs(other.time - event.time) < SAME_EVENT_MILLIS && other.text === textOf(event));
-  return events.filter((event) => event.group_number || !isDuplicate(event));
+  return events.filter((event) => isOfCluster(event) || !isDuplicate(event));
 }
 
 function showEvents(received) {

@@ -61,8 +61,9 @@ export class Source {
     const isSameNode = origin === this.at && this.isAnswered;
     const last = (field) => (isSameNode && this.events.findLast((event) => event[field])?.[field]) || 0;
     const after = last('number');
+    const cursors = `&group_after=${last('group_number')}&problem_after=${last('problem_number')}`;
     const rights = this.mayChange === null && origin === this.home ? '&rights' : '';
-    const response = await this.#fetch(`${origin}/page/cluster?after=${after}&group_after=${last('group_number')}${rights}`, POLL_TIMEOUT_MILLIS);
+    const response = await this.#fetch(`${origin}/page/cluster?after=${after}${cursors}${rights}`, POLL_TIMEOUT_MILLIS);
     if (response.status === 401) throw new Denied(this.authorization ? await response.text() : '');
     if (response.status === 403 || response.status === 421) throw new Refused((await response.text()).trim());
     if (!response.ok) throw new Error(response.statusText);
@@ -70,7 +71,7 @@ export class Source {
     this.at = origin;
     if (state.may) this.mayChange = new Set(state.may.map((each) => each.change));
     if (!isSameNode || state.newest < after) this.events = [];
-    this.events = [...this.events, ...state.events, ...(state.group_events ?? [])].slice(-400);
+    this.events = [...this.events, ...state.events, ...(state.problem_events ?? []), ...(state.group_events ?? [])].slice(-400);
     this.members = state.members.map((member) => member.address);
     return state;
   }

@@ -5,6 +5,7 @@ import dev.huck.raft.api.ClusterHealth.GroupHealth;
 import dev.huck.raft.api.ClusterHealth.Problem;
 import dev.huck.raft.api.GroupEvent;
 import dev.huck.raft.api.Groups;
+import dev.huck.raft.api.ProblemEvent;
 import dev.huck.raft.api.internal.GroupNames;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
@@ -24,26 +25,33 @@ import org.slf4j.Logger;
 public final class GroupEventLog {
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
-    /** As documented in {@link dev.huck.raft.api.Node#pastGroupEvents}. */
+    /** As documented in {@link dev.huck.raft.api.Node#pastGroupEvents} and {@link dev.huck.raft.api.Node#pastProblemEvents}. */
     private static final int MAX_EVENTS = 200;
 
     private final Deque<GroupEvent> events = new ArrayDeque<>();
+    private final Deque<ProblemEvent> problemEvents = new ArrayDeque<>();
     private final Set<String> unavailable = new HashSet<>();
     private final ProblemTracker problems = new ProblemTracker();
     /** The nodes of each created group before the move in progress, by the group's id. */
     private Map<Long, List<String>> placements = Map.of();
 
     private long count;
+    private long problemCount;
 
-    /** Returns the most recent events, oldest first. */
+    /** Returns the most recent events of groups, oldest first. */
     public synchronized List<GroupEvent> events() {
         return List.copyOf(events);
+    }
+
+    /** Returns the most recent events of nodes and zones, oldest first. */
+    public synchronized List<ProblemEvent> problemEvents() {
+        return List.copyOf(problemEvents);
     }
 
     /** Records the problems of nodes and zones that have begun or ended since the last call. */
     public synchronized void updateNodes(ClusterHealth health, Instant now) {
         problems.update(health, (type, description) -> {
-            keep(now, type, List.of(), description);
+            keep(problemEvents, new ProblemEvent(++problemCount, now, type, description));
             // A node that goes down has an event with other words, because the leader and the transport warn of it.
             if (health.problems().stream()
                     .anyMatch(problem -> problem.description().equals(description))) {
@@ -102,15 +110,15 @@ public final class GroupEventLog {
         placements = updated;
     }
 
-    private void keep(Instant now, GroupEvent.Type type, List<String> groups, String description) {
-        events.add(new GroupEvent(++count, now, type, groups, description));
-        if (events.size() > MAX_EVENTS) {
-            events.remove();
+    private static <T> void keep(Deque<T> recent, T event) {
+        recent.add(event);
+        if (recent.size() > MAX_EVENTS) {
+            recent.remove();
         }
     }
 
     private void add(Instant now, GroupEvent.Type type, List<String> groups, String description) {
-        keep(now, type, groups, description);
+        keep(events, new GroupEvent(++count, now, type, groups, description));
         if (type == GroupEvent.Type.UNAVAILABLE) {
             LOG.warn("groups: {}; see RAFT HEALTH", description);
         } else {

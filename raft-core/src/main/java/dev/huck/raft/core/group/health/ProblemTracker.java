@@ -2,8 +2,8 @@ package dev.huck.raft.core.group.health;
 
 import dev.huck.raft.api.ClusterHealth;
 import dev.huck.raft.api.ClusterHealth.NodeHealth;
-import dev.huck.raft.api.GroupEvent;
 import dev.huck.raft.api.NodeProblem;
+import dev.huck.raft.api.ProblemEvent;
 import dev.huck.raft.api.internal.GroupNames;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,12 +24,12 @@ final class ProblemTracker {
     private Map<Key, NodeProblem> known = Map.of();
 
     /** Passes the type and the description of each change since the last call to {@code events}. */
-    void update(ClusterHealth health, BiConsumer<GroupEvent.Type, String> events) {
+    void update(ClusterHealth health, BiConsumer<ProblemEvent.Type, String> events) {
         updateProblems(health, events);
         updateZones(health, events);
     }
 
-    private void updateProblems(ClusterHealth health, BiConsumer<GroupEvent.Type, String> events) {
+    private void updateProblems(ClusterHealth health, BiConsumer<ProblemEvent.Type, String> events) {
         Map<String, Boolean> isUp = new HashMap<>();
         health.nodes().forEach(node -> isUp.put(node.id(), node.isUp()));
         Map<Key, NodeProblem> current = new LinkedHashMap<>();
@@ -39,9 +39,9 @@ final class ProblemTracker {
                 return;
             }
             if (key.kind() == NodeProblem.Kind.DOWN) {
-                events.accept(GroupEvent.Type.PROBLEM_ENDED, key.node() + " is responding again");
+                events.accept(ProblemEvent.Type.PROBLEM_ENDED, key.node() + " is responding again");
             } else if (isUp.get(key.node())) {
-                events.accept(GroupEvent.Type.PROBLEM_ENDED, "No longer reported: " + problem.description());
+                events.accept(ProblemEvent.Type.PROBLEM_ENDED, "No longer reported: " + problem.description());
             } else {
                 // A node that is down reports nothing, which does not mean that its problem has ended.
                 current.put(key, problem);
@@ -51,14 +51,14 @@ final class ProblemTracker {
             if (!known.containsKey(key)) {
                 boolean isDown = key.kind() == NodeProblem.Kind.DOWN;
                 events.accept(
-                        GroupEvent.Type.PROBLEM_BEGAN,
+                        ProblemEvent.Type.PROBLEM_BEGAN,
                         isDown ? key.node() + " is not responding" : problem.description());
             }
         });
         known = current;
     }
 
-    private void updateZones(ClusterHealth health, BiConsumer<GroupEvent.Type, String> events) {
+    private void updateZones(ClusterHealth health, BiConsumer<ProblemEvent.Type, String> events) {
         Map<String, List<NodeHealth>> zones = new TreeMap<>();
         for (NodeHealth node : health.nodes()) {
             node.zone().ifPresent(zone -> zones.computeIfAbsent(zone, name -> new ArrayList<>())
@@ -68,11 +68,11 @@ final class ProblemTracker {
         zones.forEach((zone, nodes) -> {
             if (nodes.stream().anyMatch(NodeHealth::isUp)) {
                 if (zonesDown.remove(zone)) {
-                    events.accept(GroupEvent.Type.ZONE_UP, "Zone " + zone + " is responding again");
+                    events.accept(ProblemEvent.Type.ZONE_UP, "Zone " + zone + " is responding again");
                 }
             } else if (zonesDown.add(zone)) {
                 List<String> ids = nodes.stream().map(NodeHealth::id).toList();
-                events.accept(GroupEvent.Type.ZONE_DOWN, "Zone " + zone + " is down: " + GroupNames.abbreviate(ids));
+                events.accept(ProblemEvent.Type.ZONE_DOWN, "Zone " + zone + " is down: " + GroupNames.abbreviate(ids));
             }
         });
     }

@@ -28,9 +28,10 @@ class GroupEventLogTest {
                         0,
                         Stream.of(problems).noneMatch(down(id)::equals)))
                 .toList();
-        int before = log.events().size();
+        int before = log.problemEvents().size();
         log.updateNodes(new ClusterHealth(nodes, List.of(), List.of(problems)), Instant.EPOCH);
-        return log.events().stream()
+        assertEquals(List.of(), log.events(), "released programs know only the events of groups");
+        return log.problemEvents().stream()
                 .skip(before)
                 .map(event -> event.type() + " " + event.description())
                 .toList();
