@@ -115,10 +115,6 @@ public final class CloneMachine implements Machine, DatabaseUseListener, ReadPre
     private final ShardCheckCommands shardCheck;
     private final CloneSharding sharding;
     private final CommandTable commands;
-
-    /** The lead of replicated time at the last write, by which {@link #nextTick} converts deadlines. */
-    private long leadNanos;
-
     /** The number of key changes that the newest snapshot of this node contains. Not replicated. */
     private volatile long savedChanges;
 
@@ -309,6 +305,11 @@ public final class CloneMachine implements Machine, DatabaseUseListener, ReadPre
 
     @Override
     public long nextTick() {
+        return nextTick(0);
+    }
+
+    @Override
+    public long nextTick(long leadNanos) {
         if (eviction.isDue()) {
             return 0;
         }
@@ -350,7 +351,6 @@ public final class CloneMachine implements Machine, DatabaseUseListener, ReadPre
     /** Removes expired keys, evicts keys above {@code maxmemory}, and pushes back the elements of unconfirmed pops. */
     @Override
     public void tick(WriteContext context) throws IOException {
-        leadNanos = context.leadNanos();
         stream.tick(context, () -> {
             if (!imports.isActive()) {
                 database.tick(context);
@@ -424,7 +424,6 @@ public final class CloneMachine implements Machine, DatabaseUseListener, ReadPre
             WriteHandler restricted = copy.around(readOnly.around(admitted));
             // The usual write passes one check in place of two wrappers.
             return stream.around(database.crossSlotCheck().around((context, command, reply) -> {
-                leadNanos = context.leadNanos();
                 if (readOnly.isOn() || copy.state() != StandbyCopy.State.NONE) {
                     restricted.run(context, command, reply);
                 } else {

@@ -68,6 +68,16 @@ class WrongClockTest {
     }
 
     @Test
+    void clockBeyondTheRangeOfNanosecondsIsOutvotedToo() throws InterruptedException {
+        try (TestCluster cluster = start(3, options -> {})) {
+            int wrong = cluster.leader();
+            clocks.get(wrong).error = YEARS.multipliedBy(100);
+            await(() -> has(cluster.node(wrong), NodeProblem.Kind.CLOCK));
+            assertTimeIsRight(cluster);
+        }
+    }
+
+    @Test
     void nodeThatStartsWithAWrongClockBesideOneOtherNodeTakesThatNodesTime() {
         try (TestCluster cluster = start(3, options -> {})) {
             cluster.send("SET", "old", "v", "EX", 600);
@@ -113,6 +123,29 @@ class WrongClockTest {
             cluster.send("SET", "brief", "v", "PX", 300);
             await(() -> cluster.send("DBSIZE").asLong() == keys);
             assertTrue(System.nanoTime() - setAt >= Duration.ofMillis(300).toNanos());
+        }
+    }
+
+    @Test
+    void idleGroupLogsThatTheClockWasSetBack() throws InterruptedException {
+        try (TestCluster cluster = start(1, options -> {})) {
+            cluster.send("SET", "key", "v", "EX", 4_000);
+            clocks.get(0).error = Duration.ofHours(1);
+            cluster.send("SET", "during", "v");
+            clocks.get(0).error = Duration.ZERO;
+            await(() -> cluster.send("TTL", "key").asLong() > 3_600);
+        }
+    }
+
+    @Test
+    void keyIsRemovedOnTimeAfterTheLeadHasShrunkWithoutAWrite() throws InterruptedException {
+        try (TestCluster cluster = start(1, options -> {})) {
+            clocks.get(0).error = Duration.ofHours(1);
+            cluster.send("SET", "during", "v");
+            clocks.get(0).error = Duration.ZERO;
+            cluster.send("SET", "key", "v", "EX", 600);
+            clocks.get(0).error = Duration.ofMinutes(11);
+            await(() -> cluster.send("DBSIZE").asLong() == 1);
         }
     }
 

@@ -125,6 +125,17 @@ public interface Machine extends RedisHooks {
     }
 
     /**
+     * Like {@link #nextTick()}, for a state machine whose deadlines are {@linkplain ReadContext#wallTime times of day}. The
+     * engine calls only this method.
+     *
+     * @param leadNanos the current {@linkplain ReadContext#leadNanos lead}, which must be added to such a deadline
+     * @return the replicated time, in nanoseconds since the epoch; by default that of {@link #nextTick()}
+     */
+    default long nextTick(long leadNanos) {
+        return nextTick();
+    }
+
+    /**
      * Does the scheduled work that is due. Called through the log, like a write, once the time of {@link #nextTick} has
      * been reached; until then, ticks add nothing to the log. If much work is due, do only a part of it: this method is
      * called again as long as {@link #nextTick} lies in the past, and clients' commands run in between.

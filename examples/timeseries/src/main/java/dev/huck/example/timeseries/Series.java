@@ -68,6 +68,15 @@ final class Series {
         return retention == 0 ? Long.MAX_VALUE : ((time + retention) / SECOND + 1) * SECOND;
     }
 
+    private boolean isExpired(long time, ReadContext context) {
+        return context.isPast(withLead(expiry(time), context.leadNanos()));
+    }
+
+    /** Converts a time of day to replicated time, which is ahead if the clocks were set back. */
+    static long withLead(long time, long leadNanos) {
+        return Math.min(time, Long.MAX_VALUE - leadNanos) + leadNanos;
+    }
+
     /** Returns when the next point expires; {@link Long#MAX_VALUE} for never. */
     long nextExpiry() {
         return blocks.isEmpty() ? Long.MAX_VALUE : expiry(blocks.get(0).first());
@@ -84,7 +93,7 @@ final class Series {
         int removed = 0;
         while (removed < limit && !blocks.isEmpty()) {
             PointBlock oldest = blocks.get(0);
-            int expired = Math.min(limit - removed, oldest.firstIndexWhere(time -> !context.isPast(expiry(time))));
+            int expired = Math.min(limit - removed, oldest.firstIndexWhere(time -> !isExpired(time, context)));
             if (expired == 0) {
                 break;
             }
@@ -102,7 +111,7 @@ final class Series {
      * Returns the points of a time range, in blocks. Expired points are omitted, even if no tick has removed them yet.
      */
     List<PointBlock> between(long from, long to, ReadContext context) {
-        LongPredicate isShown = time -> time >= from && !context.isPast(expiry(time));
+        LongPredicate isShown = time -> time >= from && !isExpired(time, context);
         LongPredicate isAfter = time -> time > to;
         int first = PointBlock.first(
                 blocks.size(), each -> isShown.test(blocks.get(each).last()));

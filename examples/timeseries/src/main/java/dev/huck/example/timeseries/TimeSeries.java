@@ -155,6 +155,11 @@ public class TimeSeries implements Machine {
     }
 
     @Override
+    public long nextTick(long leadNanos) {
+        return Series.withLead(nextTick, leadNanos);
+    }
+
+    @Override
     public void tick(WriteContext context) {
         int left = MAX_EXPIRED_PER_TICK;
         for (Series each : series.values()) {

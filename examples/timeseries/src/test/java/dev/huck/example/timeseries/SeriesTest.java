@@ -18,7 +18,11 @@ class SeriesTest {
     private static final long HOUR = 3_600 * Series.SECOND;
 
     /** A read context with a fixed replicated time. */
-    private record FixedTimeContext(long nanos) implements ReadContext {
+    private record FixedTimeContext(long nanos, long leadNanos) implements ReadContext {
+        FixedTimeContext(long nanos) {
+            this(nanos, 0);
+        }
+
         @Override
         public long index() {
             return 1;
@@ -39,6 +43,15 @@ class SeriesTest {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         series.writeTo(new DataOutputStream(bytes));
         return bytes.toByteArray();
+    }
+
+    @Test
+    void pointsExpireByTheTimeOfDayWhileReplicatedTimeIsAhead() {
+        Series series = new Series();
+        series.retain(HOUR, new FixedTimeContext(0));
+        series.write(HOUR, 1);
+        assertEquals(0, series.removeExpired(new FixedTimeContext(6 * HOUR, 5 * HOUR), 10));
+        assertEquals(1, series.removeExpired(new FixedTimeContext(8 * HOUR, 5 * HOUR), 10));
     }
 
     /** Most points arrive in order, some late, and some twice. */

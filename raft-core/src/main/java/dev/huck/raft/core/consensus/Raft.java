@@ -398,6 +398,11 @@ public final class Raft {
         return time.stamp(wallNanos, at, configuration().protocol()) - wallNanos;
     }
 
+    /** Whether the log's last entry has recorded quite another lead than the {@link #timeLead} with the same arguments. */
+    public boolean isTimeLeadOutdated(long at, long wallNanos) {
+        return time.isLeadOutdated(wallNanos, at, configuration().protocol());
+    }
+
     /**
      * @return the current configuration
      */

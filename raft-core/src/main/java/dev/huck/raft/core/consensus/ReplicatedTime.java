@@ -73,6 +73,12 @@ final class ReplicatedTime {
         return next;
     }
 
+    /** Whether a lead has appeared or vanished since the newest entry, so that another entry should record that. */
+    boolean isLeadOutdated(long wall, long now, int protocol) {
+        long actual = stamp(wall, now, protocol) - wall;
+        return recordsLead(protocol) && (actual - lead > 2 * MIN_CORRECTION_NANOS || (actual == 0 && lead > 0));
+    }
+
     private long wallStamp(long wall, long now, int protocol) {
         long least = Math.max(end, newest + leastAdvance(now, protocol)) - lead;
         if (wall == 0) {

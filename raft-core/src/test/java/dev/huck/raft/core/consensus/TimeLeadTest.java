@@ -40,6 +40,19 @@ class TimeLeadTest {
     }
 
     @Test
+    void idleLogNeedsOneEntryWhenALeadAppearsAndOneWhenItIsGone() {
+        append(SECOND, HOUR);
+        int entries = 0;
+        for (int minute = 0; minute < 12 * 60; minute++) {
+            now += 60 * SECOND;
+            if (time.isLeadOutdated(START + now, now, protocol)) {
+                assertEquals(entries++ == 0, LogEntryCodec.lead(append(0, 0)) > 0);
+            }
+        }
+        assertEquals(2, entries);
+    }
+
+    @Test
     void leadOfYearsStaysAndLengthensNoDuration() {
         append(SECOND, 20_000 * HOUR);
         assertEquals(20_000 * HOUR, LogEntryCodec.lead(append(SECOND, 0)));

@@ -54,6 +54,9 @@ public final class ProductionEnvironment implements NodeEnvironment {
     private static final int HEAP_BUDGET_DIVISOR = 8;
     private static final long MIN_BUDGET_BYTES = 1L << 20;
 
+    /** A clock after the year 2255 counts as that year, so that its nanoseconds and their differences fit a long. */
+    private static final long MAX_EPOCH_SECOND = 9_000_000_000L;
+
     private static final long PROCESS_ID = new SecureRandom().nextLong();
 
     private final Options options;
@@ -91,7 +94,7 @@ public final class ProductionEnvironment implements NodeEnvironment {
     @Override
     public long wallNanos() {
         Instant now = clock.instant();
-        return Math.addExact(Math.multiplyExact(now.getEpochSecond(), 1_000_000_000L), now.getNano());
+        return Math.max(0, Math.min(now.getEpochSecond(), MAX_EPOCH_SECOND)) * 1_000_000_000L + now.getNano();
     }
 
     /** The nodes of a test often share a clock, and expect to see at once that the test has moved it. */

@@ -364,7 +364,13 @@ public final class RaftEventLoop {
 
     private void reportTimeLead() {
         long wall = host.clock().agreedNanos();
-        host.clock().setLead(this, wall == 0 ? 0 : raft.timeLead(environment.nanoTime(), wall));
+        long now = environment.nanoTime();
+        host.clock().setLead(this, wall == 0 ? 0 : raft.timeLead(now, wall));
+        // Without an entry, an idle group's reads and its archive would keep the time from before the clocks were set
+        // back.
+        if (wall != 0 && raft.role() == Role.LEADER && raft.isTimeLeadOutdated(now, wall)) {
+            group.machine.requestTick();
+        }
     }
 
     // ---- shutdown

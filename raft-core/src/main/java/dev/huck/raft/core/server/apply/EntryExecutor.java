@@ -126,6 +126,7 @@ final class EntryExecutor {
         context.version(version);
         long lead = LogEntryCodec.lead(entry.payload());
         context.lead(lead);
+        state.setTimeLead(lead); // A read that runs just before the first command has this entry's time.
         context.beginEntry(
                 entry.index(),
                 entry.term(),
@@ -154,7 +155,6 @@ final class EntryExecutor {
                 listener.onEffectsProcessed();
             }
             state.commandApplied(entry.index(), context.nanos());
-            state.setTimeLead(lead);
         }
         return true;
     }

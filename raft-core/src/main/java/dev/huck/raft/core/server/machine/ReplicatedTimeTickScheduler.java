@@ -157,7 +157,8 @@ public final class ReplicatedTimeTickScheduler {
         BlockedCommand first = state.blockedCommands().firstToExpire();
         long firstTimeout = first == null ? Long.MAX_VALUE : first.deadline();
         try {
-            return Math.min(firstTimeout, state.machine().nextTick());
+            return Math.min(
+                    firstTimeout, state.machine().nextTick(state.readContext().leadNanos()));
         } catch (RuntimeException e) {
             LOG.error("the state machine's nextTick() has failed, so no tick is scheduled for it", e);
             return firstTimeout;

@@ -293,7 +293,7 @@ public final class WriteExecutor {
 
     private boolean runTick(Machine machine, AppliedWriteContext context) throws StateMachineFault {
         try {
-            if (machine.nextTick() <= context.nanos()) {
+            if (machine.nextTick(context.leadNanos()) <= context.nanos()) {
                 machine.tick(context);
                 if (machine instanceof TimerOutcomes timers) {
                     outcomes.timersRan(policies.currentNumber(), timers.outcomesOfLastTick(), context.ordinal());

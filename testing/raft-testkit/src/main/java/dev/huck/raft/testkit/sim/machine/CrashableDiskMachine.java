@@ -256,6 +256,11 @@ public final class CrashableDiskMachine implements Machine, DiskState {
     }
 
     @Override
+    public long nextTick(long leadNanos) {
+        return store.machine().nextTick(leadNanos);
+    }
+
+    @Override
     public void tick(WriteContext context) throws IOException {
         store.machine().tick(context);
     }

@@ -223,6 +223,11 @@ public final class DeterminismCheckingMachine implements Machine, UnescapedError
     }
 
     @Override
+    public long nextTick(long leadNanos) {
+        return machine.nextTick(leadNanos);
+    }
+
+    @Override
     public boolean reportsKeys() {
         return machine.reportsKeys();
     }
