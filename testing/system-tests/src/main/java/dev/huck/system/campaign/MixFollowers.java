@@ -62,16 +62,25 @@ final class MixFollowers implements AutoCloseable {
         return words;
     }
 
-    /** Names another node to Redis if its node has left the cluster, as the manual says. */
+    /** Names another node to Redis if its node has left the cluster, or has no replica of the shard, as the manual says. */
     void keepRedisAtMember() throws IOException {
-        List<NodeProcess> nodes = servers.processes().nodes();
-        if (redis != null && !nodes.contains(redisMaster)) {
+        List<NodeProcess> nodes = redis == null ? List.of() : possibleMasters();
+        if (!nodes.isEmpty() && !nodes.contains(redisMaster)) {
             redisMaster = nodes.get(Math.floorMod(mix.seed(), nodes.size()));
             journal.note("Redis follows " + servers.clusterAddress(redisMaster));
             try (RespTestClient wire = new RespTestClient(redis.port())) {
                 wire.call("REPLICAOF", redisMaster.host(), servers.clusterPort(redisMaster));
             }
         }
+    }
+
+    private List<NodeProcess> possibleMasters() throws IOException {
+        List<NodeProcess> nodes = servers.processes().nodes();
+        if (mix.shards() == 0) {
+            return nodes;
+        }
+        String status = String.valueOf(nodes.get(0).ask("RAFT", "GROUP", "STATUS", "shard-0"));
+        return nodes.stream().filter(node -> status.contains(node.address())).toList();
     }
 
     /** Suspends one of the followers' processes, if there is any, and returns what resumes it. */
@@ -104,6 +113,7 @@ final class MixFollowers implements AutoCloseable {
     void awaitRedisEqual() throws Exception {
         if (redis != null) {
             Polling.until("Redis differs from the cluster", () -> {
+                keepRedisAtMember();
                 Map<String, StoredValue> copy = StoredValue.readAll("127.0.0.1", redis.port(), redis.port());
                 return StoredValue.difference(
                         StoredValue.readAll(redisMaster.host(), redisMaster.port(), servers.clusterPort(redisMaster)),

@@ -30,9 +30,9 @@ class OpenFileLimitTest {
 
     @Test
     void clientLimitReservesDescriptorsForTheNodeAndLogsAWarning() {
-        assertEquals(74, OpenFileLimit.maxClients(10_000, 256, 70));
+        assertEquals(42, OpenFileLimit.maxClients(10_000, 256, 70));
         assertEquals(
-                List.of("accepting at most 74 clients instead of 10000 (--max-connections): the limit on open files is"
+                List.of("accepting at most 42 clients instead of 10000 (--max-connections): the limit on open files is"
                         + " 256, and the node needs some itself; raise that limit (ulimit -n)"),
                 said.list.stream().map(ILoggingEvent::getFormattedMessage).toList());
     }

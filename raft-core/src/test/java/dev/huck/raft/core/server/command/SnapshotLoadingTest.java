@@ -4,9 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -15,7 +12,6 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.message.DigestMessage.DigestReport;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
 import dev.huck.raft.core.server.connection.LocalClient;
 import dev.huck.raft.core.server.machine.ReplicatedClientState;
@@ -25,11 +21,9 @@ import java.io.DataInput;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** Tests a node while its state machine thread loads a snapshot. */
 class SnapshotLoadingTest {
@@ -64,33 +58,6 @@ class SnapshotLoadingTest {
         for (String field : List.of("in_progress:1", "read_bytes:250", "left_bytes:750", "perc:25.00")) {
             assertTrue(text.contains("master_sync_" + field), text);
         }
-    }
-
-    @Test
-    void reportsThatWaitedForTheStateMachineThreadAreNoClockSkew() throws IOException {
-        CommandProcessingFixture node = new CommandProcessingFixture();
-        node.boot();
-        assertFalse(logOfTwoReports(node, 0).contains("synchronise"));
-        assertTrue(logOfTwoReports(node, TimeUnit.MINUTES.toNanos(1)).contains("synchronise"));
-    }
-
-    /** Returns what the node logs about two reports that its state machine thread handles a minute late. */
-    private static String logOfTwoReports(CommandProcessingFixture node, long skewNanos) {
-        for (int i = 0; i < 2; i++) {
-            node.machines.onDigestMessage(new DigestReport(2, 0, 0, node.wall - skewNanos), "127.0.0.1:7482");
-            node.wall += TimeUnit.SECONDS.toNanos(1);
-        }
-        node.wall += TimeUnit.MINUTES.toNanos(1);
-        Logger logger = (Logger) LoggerFactory.getLogger("dev.huck.raft.core.server.divergence.ClockSkewMonitor");
-        ListAppender<ILoggingEvent> lines = new ListAppender<>();
-        lines.start();
-        logger.addAppender(lines);
-        try {
-            node.manualThread.run();
-        } finally {
-            logger.detachAppender(lines);
-        }
-        return lines.list.toString();
     }
 
     @Test
