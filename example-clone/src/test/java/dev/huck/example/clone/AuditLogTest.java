@@ -162,6 +162,18 @@ class AuditLogTest {
     }
 
     @Test
+    void strangerCannotFillTheLog() throws Exception {
+        send("ACL SETUSER default off");
+        LINES.clear();
+        try (RespTestClient stranger = new RespTestClient("127.0.0.1", port(follower()), 60_000)) {
+            assertTrue(String.valueOf(stranger.call("FLUSHALL")).contains("NOAUTH"));
+        } finally {
+            send("ACL SETUSER default on");
+        }
+        assertLines("user=ops addr=ip command=\"ACL SETUSER default on\" outcome=ok");
+    }
+
+    @Test
     void flushInATransactionOrAScriptIsLoggedOnlyIfItRuns() throws Exception {
         String who = shards == 0 ? "user=ops addr=ip" : "user=ops addr=ip group=shop";
         if (shards > 0) {

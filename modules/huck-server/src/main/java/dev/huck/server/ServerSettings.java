@@ -162,9 +162,9 @@ final class ServerSettings {
         ifSet(Setting.RESTORE_BEFORE, value -> options.restoreBefore(restorePoint(value)));
         ifSet(Setting.RESTORE_NODES, value -> options.restoreNodes(value.asInt(1, 10_000)));
         ifSet(Setting.BACKUP_DIR, value -> options.backupDirectory(value.asPath()));
-        ifSet(Setting.BACKUP_INTERVAL, value -> options.backupInterval(value.asLongDuration(Duration.ofSeconds(1))));
+        ifSet(Setting.BACKUP_INTERVAL, value -> options.backupInterval(value.asDuration()));
         // A number of seconds that is taken for milliseconds would delete the backups early.
-        ifSet(Setting.BACKUP_RETENTION, value -> options.backupRetention(value.asLongDuration(Duration.ofDays(1))));
+        ifSet(Setting.BACKUP_RETENTION, value -> options.backupRetention(value.asRetention()));
         ifSet(Setting.PROTOCOL_MAX, value -> options.protocolMax(value.asInt(1, Integer.MAX_VALUE)));
         ifSet(Setting.ENGINE, value -> options.engine(value.value()));
         ifSet(Setting.BACKEND, value -> options.backend(backend(value, backends)));
@@ -234,7 +234,7 @@ final class ServerSettings {
         time(Setting.REQUEST_TIMEOUT, options::requestTimeout);
         time(Setting.LEADER_PATIENCE, options::leaderPatience);
         time(Setting.JOIN_TIMEOUT, options::joinTimeout);
-        ifSet(Setting.SESSION_EXPIRY, value -> options.sessionExpiry(value.asLongDuration(Duration.ZERO)));
+        ifSet(Setting.SESSION_EXPIRY, value -> options.sessionExpiry(value.asDuration()));
         time(Setting.IDLE_TIMEOUT, options::idleTimeout);
         time(Setting.PARTIAL_COMMAND_TIMEOUT, options::partialCommandTimeout);
     }

@@ -128,17 +128,13 @@ record SettingValue(String name, String value, SettingSource source, boolean sec
         return duration("a time such as 100ms, 2s, 1m or 1h is needed");
     }
 
-    /**
-     * Parses a duration that is usually hours or days, so that {@code 1M} may mean a month, and {@code 30} days.
-     *
-     * @param leastWithoutUnit the least duration that a bare number of milliseconds may give
-     */
-    Duration asLongDuration(Duration leastWithoutUnit) {
+    /** Parses a duration after which data is deleted, where {@code 1M} may mean a month, and {@code 30} days. */
+    Duration asRetention() {
         if (value.matches("\\d+\\s*M")) {
             throw invalid("M may mean minutes or months: write 30d for a month, or 1m for a minute");
         }
         Duration duration = duration("a time such as 30m, 12h, 30d or 2w is needed");
-        if (value.matches("\\d+") && duration.compareTo(leastWithoutUnit) < 0) {
+        if (value.matches("\\d+") && duration.compareTo(Duration.ofDays(1)) < 0) {
             throw invalid("a unit is needed: write " + value + "d for days, " + value + "h for hours, or " + value
                     + "s for seconds");
         }

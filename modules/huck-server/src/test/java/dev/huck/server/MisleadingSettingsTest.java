@@ -155,12 +155,9 @@ class MisleadingSettingsTest {
     @ParameterizedTest
     @CsvSource({
         "--backup-retention, 1M, 30d for a month",
-        "--backup-interval, 1M, 30d for a month",
-        "--session-expiry, 6M, 30d for a month",
         "--backup-retention, 1mo, 30d or 2w",
         "--backup-retention, 30, write 30d for days",
-        "--backup-retention, 604800, 604800s for seconds",
-        "--backup-interval, 6, 6h for hours"
+        "--backup-retention, 604800, 604800s for seconds"
     })
     void ambiguousDurationIsRefused(String option, String value, String advice) {
         assertRefused(advice, () -> options(option, value));

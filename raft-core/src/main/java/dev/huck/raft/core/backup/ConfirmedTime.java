@@ -21,6 +21,9 @@ record ConfirmedTime(long index, long nanos, long logAhead) {
     /** Times that differ by less may do so because of delays. */
     static final long TOLERANCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** An archive may end this much earlier than the others: progress is recorded with a delay, and not during an election. */
+    static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(15);
+
     static ConfirmedTime of(ArchiveFolder archive) throws IOException {
         List<ArchiveProgress.Confirmation> all = archive.ownProgress().stream()
                 .map(ArchiveProgress::confirmed)
@@ -45,8 +48,8 @@ record ConfirmedTime(long index, long nanos, long logAhead) {
                 .collect(Collectors.toCollection(ArrayList::new));
         others.remove(one);
         return others.size() >= 2
-                && one.nanos() - others.get(0).nanos() > RestorePlan.MAX_LAG_NANOS
-                && others.get(0).nanos() - others.get(1).nanos() <= RestorePlan.MAX_LAG_NANOS;
+                && one.nanos() - others.get(0).nanos() > MAX_LAG_NANOS
+                && others.get(0).nanos() - others.get(1).nanos() <= MAX_LAG_NANOS;
     }
 
     /** Returns 0 if the archive lacks the entry, or the entry has no time. */

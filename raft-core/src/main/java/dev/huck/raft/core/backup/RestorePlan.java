@@ -33,9 +33,6 @@ final class RestorePlan {
 
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
-    /** An archive may end this much earlier than the others: progress is recorded with a delay, and not during an election. */
-    static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(15);
-
     private final ArchiveFolder home;
 
     /** If the requested point is the time of a split command's part, this is the time of its earliest part. */
@@ -156,7 +153,9 @@ final class RestorePlan {
 
     private boolean isIncomplete(ArchiveEnd end) {
         return end.loss() != null
-                || (end.isRecorded() && !end.reachesPoint() && end.completeUntil() < target - MAX_LAG_NANOS);
+                || (end.isRecorded()
+                        && !end.reachesPoint()
+                        && end.completeUntil() < target - ConfirmedTime.MAX_LAG_NANOS);
     }
 
     private String describe(ArchiveEnd end) {

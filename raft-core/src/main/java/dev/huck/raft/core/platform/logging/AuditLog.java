@@ -49,6 +49,9 @@ public final class AuditLog {
 
     /** @param error the error reply; null if the command has succeeded */
     public static void write(Actor actor, RedactedCommand command, @Nullable String error) {
+        if (error != null && error.startsWith("NOAUTH ")) {
+            return; // A stranger could otherwise fill the log, and push out the lines that matter.
+        }
         String outcome = outcome(error);
         StringBuilder line = new StringBuilder("audit: user=")
                 .append(actor.user == null ? "-" : value(actor.user))
@@ -119,7 +122,7 @@ public final class AuditLog {
         if (error == null || error.startsWith("NOREPLY ")) {
             return "ok";
         }
-        if (error.startsWith("NOPERM ") || error.startsWith("NOAUTH ") || error.startsWith("ERR ACL failure ")) {
+        if (error.startsWith("NOPERM ") || error.startsWith("ERR ACL failure ")) {
             return "denied";
         }
         return error.startsWith("UNKNOWN ") ? "unknown" : "failed";

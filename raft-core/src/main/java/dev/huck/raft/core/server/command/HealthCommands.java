@@ -109,11 +109,11 @@ final class HealthCommands {
         for (Problem problem : Problem.values()) {
             fields.put(name(problem), health.groupsWith(problem));
         }
+        fields.put("nodes", health.nodes().stream().map(HealthCommands::node).toList());
+        fields.put("groups", health.groups().stream().map(HealthCommands::group).toList());
         fields.put(
                 "problems",
                 health.problems().stream().map(NodeProblem::description).toList());
-        fields.put("nodes", health.nodes().stream().map(HealthCommands::node).toList());
-        fields.put("groups", health.groups().stream().map(HealthCommands::group).toList());
         reply.value(fields);
     }
 

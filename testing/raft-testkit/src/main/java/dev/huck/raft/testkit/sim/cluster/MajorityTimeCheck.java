@@ -11,8 +11,9 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 
 /**
- * Checks the times of log entries against the hosts' wall clocks. No entry is later or earlier than two of the clocks have been,
- * and once the faults have ended, new entries have the time of the clocks again. All times are compared as offsets from virtual time.
+ * Checks the times of log entries against the hosts' wall clocks. While only one clock has been wrong, no entry is later or earlier than
+ * the other clocks; after that, than any clock has been. Once the faults have ended, new entries have the time of the clocks again. All
+ * times are compared as offsets from virtual time.
  */
 public final class MajorityTimeCheck {
     private static final long SECOND = 1_000_000_000L;
@@ -65,8 +66,12 @@ public final class MajorityTimeCheck {
                 .mapToLong(LongSummaryStatistics::getMin)
                 .sorted()
                 .toArray();
-        latest = highs[Math.max(0, highs.length - 2)];
-        earliest = lows[Math.min(1, lows.length - 1)];
+        long wrong = offsets.stream()
+                .filter(clock -> clock.getMin() != clock.getMax())
+                .count();
+        int ignored = wrong == 1 && hosts.size() > 1 ? 1 : 0;
+        latest = highs[highs.length - 1 - ignored];
+        earliest = lows[ignored];
     }
 
     /** Records that a host's clock may be believed now without a second one. */
@@ -96,7 +101,7 @@ public final class MajorityTimeCheck {
         long tolerance = TOLERANCE_NANOS + (hasDrift ? now : 0);
         long ahead = stamp - now - Math.max(latest, unconfirmed.getMax());
         if (ahead > tolerance) {
-            violated("one clock can't advance time", entry, ahead, "later than any two clocks have been");
+            violated("one clock can't advance time", entry, ahead, "later than the clocks that count");
         }
         if (LogEntryCodec.type(entry.payload()) != LogEntryCodec.COMMANDS) {
             return;
@@ -105,7 +110,7 @@ public final class MajorityTimeCheck {
         long behind = Math.min(earliest, unconfirmed.getMin()) - wall;
         // Until a restarted node has read another clock, it does not know how long it was down.
         if (behind > TOLERANCE_NANOS + now) {
-            violated("one clock can't set time back", entry, behind, "earlier than any two clocks have been");
+            violated("one clock can't set time back", entry, behind, "earlier than the clocks that count");
         }
         if (now - SETTLING_NANOS > healedAt) {
             LongSummaryStatistics clocks =
