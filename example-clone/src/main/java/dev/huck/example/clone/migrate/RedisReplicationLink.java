@@ -167,7 +167,8 @@ final class RedisReplicationLink extends RedisSocketReplicator {
                 receiver.onFullResync(identity);
                 configuration.setReplId(words[1]).setReplOffset(Long.parseLong(words[2]));
             }
-            case "LOADING", "NOMASTERLINK" -> throw new IOException(reply);
+            // A node of Huck has its own errors while a shard moves or has no leader.
+            case "LOADING", "NOMASTERLINK", "UNKNOWN", "CLUSTERDOWN", "BUSY" -> throw new IOException(reply);
             default ->
                 throw new MigrationException("the source does not accept a replica; its reply to PSYNC is: " + reply);
         }

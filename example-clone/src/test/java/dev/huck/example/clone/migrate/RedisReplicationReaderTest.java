@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.huck.example.clone.migrate.MigrationBatchQueue.CommandBatch;
 import dev.huck.raft.api.Command;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +59,15 @@ class RedisReplicationReaderTest {
         });
         assertEquals(0, refusal.stream);
         assertEquals(List.of(), take());
+    }
+
+    @Test
+    void psyncIsRepeatedWhileAShardMovesButNotAfterARefusal() {
+        RedisReplicationLink link = new RedisReplicationLink(
+                new ServerEndpoint("127.0.0.1", 1, null, null, null), "shard-0", null, replica, () -> 0);
+        assertThrows(IOException.class, () -> link.trySync("UNKNOWN the replica of the group 'shard-0' has stopped"));
+        assertThrows(IOException.class, () -> link.trySync("CLUSTERDOWN no replica can be reached"));
+        assertThrows(MigrationException.class, () -> link.trySync("NOPERM this user has no permissions"));
     }
 
     @Test
