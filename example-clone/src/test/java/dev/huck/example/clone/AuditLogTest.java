@@ -164,7 +164,7 @@ class AuditLogTest {
     @Test
     void strangerCannotFillTheLog() throws Exception {
         send("ACL SETUSER default off");
-        LINES.clear();
+        assertLines("user=ops addr=ip command=\"ACL SETUSER default off\" outcome=ok");
         try (RespTestClient stranger = new RespTestClient("127.0.0.1", port(follower()), 60_000)) {
             assertTrue(String.valueOf(stranger.call("FLUSHALL")).contains("NOAUTH"));
         } finally {

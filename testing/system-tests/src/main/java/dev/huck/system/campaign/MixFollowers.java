@@ -79,8 +79,8 @@ final class MixFollowers implements AutoCloseable {
         if (mix.shards() == 0) {
             return nodes;
         }
-        String status = String.valueOf(nodes.get(0).ask("RAFT", "GROUP", "STATUS", "shard-0"));
-        return nodes.stream().filter(node -> status.contains(node.address())).toList();
+        List<String> voters = ReportedHealth.votersOf("shard-0", nodes.get(0));
+        return nodes.stream().filter(node -> voters.contains(node.address())).toList();
     }
 
     /** Suspends one of the followers' processes, if there is any, and returns what resumes it. */

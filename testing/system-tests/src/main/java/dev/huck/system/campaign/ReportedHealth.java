@@ -15,9 +15,23 @@ import java.util.List;
  */
 record ReportedHealth(List<String> endangered, boolean notSpread, List<String> down, List<String> problems) {
     static ReportedHealth of(NodeProcess node) throws IOException {
+        return parse(ask(node));
+    }
+
+    /** Returns the ids of the nodes whose replicas vote in a group. */
+    static List<String> votersOf(String group, NodeProcess node) throws IOException {
+        return ((List<?>) field(ask(node), "groups"))
+                .stream()
+                        .map(each -> (List<?>) each)
+                        .filter(each -> group.equals(field(each, "name")))
+                        .flatMap(each -> texts(each, "voters").stream())
+                        .toList();
+    }
+
+    private static List<?> ask(NodeProcess node) throws IOException {
         Object reply = node.ask("RAFT", "HEALTH");
         if (reply instanceof List<?> fields) {
-            return parse(fields);
+            return fields;
         }
         throw new IOException("RAFT HEALTH at " + node.address() + ": " + reply);
     }
