@@ -269,7 +269,9 @@ public final class HealthPoller implements ClusterHealthSource {
         }
         poll.awaitsOlderNodes = false;
         for (MemberInfo member : poll.missing()) {
+            // A member that is only held at an older protocol sends a report, which may arrive a little later.
             if (mayBeOlder(member)
+                    && !links.isAnswering(member)
                     && states.stream()
                             .anyMatch(state ->
                                     state.getKey().equals(member.address()) && !ABSENT.contains(state.getValue()))) {

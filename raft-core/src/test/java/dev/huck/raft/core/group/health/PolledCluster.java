@@ -46,6 +46,7 @@ final class PolledCluster {
     GroupDirectory directory = GroupDirectory.EMPTY;
     Function<String, List<ReplicaState>> replicas;
     int delayMillis = 1;
+    int protocol = 5;
     int electionTimeoutMillis = 1_000;
     long sentBytes;
 
@@ -121,11 +122,11 @@ final class PolledCluster {
                             each.charAt(0),
                             each,
                             Voting.VOTER,
-                            new VersionRange(1, 5),
+                            new VersionRange(1, protocol),
                             new VersionRange(1, 1),
                             OptionalLong.empty()))
                     .toList();
-            ConfigurationInfo configuration = new ConfigurationInfo(1, true, false, false, 5, 1);
+            ConfigurationInfo configuration = new ConfigurationInfo(1, true, false, false, protocol, 1);
             return new NodeStatus(
                     id, id.charAt(0), 7, Role.FOLLOWER, 1, Optional.empty(), 0, 0, 0, 0, members, configuration);
         }
@@ -152,7 +153,11 @@ final class PolledCluster {
 
         @Override
         public CompletionStage<List<Map.Entry<String, String>>> peers() {
-            throw new AssertionError("no node is of an earlier release");
+            // The engine answers sooner than the pollers do.
+            return CompletableFuture.completedFuture(ids.stream()
+                    .filter(other -> !cut.contains(id + other) && !cut.contains(other + id))
+                    .map(other -> Map.entry(other, "Follower"))
+                    .toList());
         }
 
         @Override
