@@ -22,6 +22,9 @@ public final class FinalValueChecker {
 
     private final Map<String, String> values = new TreeMap<>();
 
+    /** By key, the writes whose outcome is unknown. One that a broken link has delayed may take effect after its cycle. */
+    private final Map<String, List<RecordedOperation>> unknownWrites = new TreeMap<>();
+
     /** Appends a final read of every key to the history, and records the values, which later cycles must not change. */
     public void recordFinalReads(ClusterProcesses cluster, OperationHistory history) throws Exception {
         List<String> keys = history.calls().stream()
@@ -29,6 +32,13 @@ public final class FinalValueChecker {
                 .distinct()
                 .sorted()
                 .toList();
+        for (RecordedOperation call : history.calls()) {
+            if (call.kind().isWrite() && call.outcome() == Completion.UNKNOWN) {
+                unknownWrites
+                        .computeIfAbsent(call.key(), key -> new ArrayList<>())
+                        .add(call);
+            }
+        }
         for (RecordedOperation read : readAll(cluster.awaitLeader(), keys)) {
             history.add(read);
             values.put(read.key(), read.output());
@@ -38,9 +48,29 @@ public final class FinalValueChecker {
     /** Returns the keys whose values have changed since the end of the cycle that wrote them. */
     public List<String> changedKeys(ClusterProcesses cluster) throws Exception {
         return readAll(cluster.awaitLeader(), List.copyOf(values.keySet())).stream()
-                .filter(read -> !read.output().equals(values.get(read.key())))
+                .filter(read -> !mayBecome(
+                        values.get(read.key()), read.output(), unknownWrites.getOrDefault(read.key(), List.of())))
                 .map(read -> read.key() + " was " + values.get(read.key()) + " and is " + read.output())
                 .toList();
+    }
+
+    /** Whether up to three of the writes, each at most once, turn one value into the other. */
+    static boolean mayBecome(String from, String to, List<RecordedOperation> writes) {
+        return mayBecome(from, to, writes, 3);
+    }
+
+    private static boolean mayBecome(String from, String to, List<RecordedOperation> writes, int steps) {
+        if (from.equals(to) || steps == 0) {
+            return from.equals(to);
+        }
+        for (RecordedOperation write : writes) {
+            List<RecordedOperation> others = new ArrayList<>(writes);
+            others.remove(write);
+            if (mayBecome(new SequentialKeyModel().step(from, write, null), to, others, steps - 1)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static List<RecordedOperation> readAll(NodeProcess node, List<String> keys) throws IOException {

@@ -388,8 +388,9 @@ public final class InvariantChecker implements SimLog.LogObserver {
         if (voters == 1) {
             check.onUnconfirmed(stores.getOrDefault(voter, host));
         }
-        if (voters > 0 && protocol < MemberStatusMessage.STATISTICS_PROTOCOL) {
-            check.onUnconfirmed(host);
+        int limit = host.protocolMax();
+        if (limit != 0 && limit < MemberStatusMessage.STATISTICS_PROTOCOL) {
+            check.onClockNotTold();
         }
         if (voters > 0 && protocol < LogEntryCodec.LEAD_PROTOCOL) {
             check.onProtocolWithoutLead();
