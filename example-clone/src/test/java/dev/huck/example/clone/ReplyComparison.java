@@ -57,6 +57,12 @@ final class ReplyComparison {
             // Two equal TTLs that are set within one millisecond give the same deadline, and otherwise a later one.
             return !Collections.disjoint(words(command), List.of("GT", "LT"));
         }
+        if (command.name().equals("xadd")
+                && command.count() > 0
+                && command.string(0).startsWith("once")) {
+            // Without NOMKSTREAM, a new stream gets an ID from each server's clock.
+            return words(command).contains("*") && !words(command).contains("NOMKSTREAM");
+        }
         if (command.name().equals("set") && words(command).contains("GET") && hasInvalidDigest(command)) {
             return true; // Redis sends two replies: the old value, and the error.
         }
