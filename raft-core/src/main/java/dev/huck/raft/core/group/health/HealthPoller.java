@@ -323,8 +323,9 @@ public final class HealthPoller implements ClusterHealthSource {
                 && !hasGroups()
                 && areLinksSettled
                 && health.problems().isEmpty();
-        // A client that looks for a new leader must not be answered from a routine poll of some seconds ago.
-        result = new Result(health, now, isIdle && !poll.isFresh() ? INTERVAL_NANOS : RECENT_NANOS);
+        // A client that looks for a new leader must not be answered from a routine poll that was made before the
+        // failure.
+        result = new Result(health, now, isIdle && !poll.isFresh() ? 0 : RECENT_NANOS);
         current = null;
         long interval = isIdle ? IDLE_INTERVAL_NANOS : INTERVAL_NANOS;
         schedule(nextCallers.isEmpty() ? interval : 0, this::begin);
