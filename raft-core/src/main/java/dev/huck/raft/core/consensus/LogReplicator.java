@@ -547,6 +547,9 @@ final class LogReplicator {
         answered(peer, reply.round());
         if (peer.mode == ReplicationMode.SNAPSHOT && snapshots.advance(peer, reply)) {
             matched(peer, reply.match(), reply.nonce());
+            // The peer has answered again. A timeout from before the transfer could delay a lost probe for many
+            // seconds.
+            peer.replyTimeout = 0;
             peer.probe(newStream(), reply.position().index() + 1);
         }
     }
