@@ -53,7 +53,7 @@ final class RecordedReplies {
                 String reply = format(client.call(command)).replace(node.address(), "127.0.0.1:" + PORT);
                 assertEquals(
                         withoutTimeLeft(normalize(lines.get(i + 1))),
-                        withoutTimeLeft(reply),
+                        withoutTimeLeft(withoutProblems(reply)),
                         release + " " + name + " " + lines.get(i));
             }
         }
@@ -74,6 +74,11 @@ final class RecordedReplies {
     /** Gives both texts of a reworded error the same form, because released libraries still send the released text. */
     private static String formatError(String message) throws IOException {
         return ERROR + JSON.writeValueAsString(REWORDED_ERRORS.getOrDefault(message, message));
+    }
+
+    /** Removes the last field of {@code RAFT HEALTH}, which the recorded releases lack. */
+    private static String withoutProblems(String reply) {
+        return reply.replaceFirst("^(\\[\"unavailable\",.*),\"problems\",\\[[^\\]]*]]$", "$1]");
     }
 
     /**
