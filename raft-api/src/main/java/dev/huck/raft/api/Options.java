@@ -592,8 +592,8 @@ public final class Options {
     }
 
     /**
-     * @return the wall clock. Replicated time follows the majority of the voters' clocks, and at once if they are the same
-     *     object. A clock may jump in either direction; replicated time never goes back. Default: the system clock
+     * @return the wall clock. Replicated time follows the majority of the voters' clocks. If the program moves all of them ahead,
+     *     the next command sees that. A clock may jump in either direction; replicated time never goes back. Default: the system clock
      */
     public InstantSource clock() {
         return values.clock;

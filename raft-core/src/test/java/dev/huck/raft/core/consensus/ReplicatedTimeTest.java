@@ -50,7 +50,7 @@ class ReplicatedTimeTest {
         cluster.run(30_000);
         replaceLeader();
         long first = proposeAndGetTimestamp(-HOUR);
-        assertEquals(before + cluster.now - at, first, SECOND / 10.0);
+        assertTrue(Math.abs(before + cluster.now - at - first) < SECOND / 10);
         cluster.run(10_000);
         assertEquals(first + 9 * SECOND, proposeAndGetTimestamp(-HOUR));
     }

@@ -8,10 +8,14 @@ import java.util.concurrent.ConcurrentHashMap;
  * It is the node's own clock until an engine that compares clocks says otherwise. Thread-safe.
  */
 public final class ClusterClock {
+    /** A clock that gains less on the monotonic clock has not {@linkplain #hasJumped jumped}. */
+    public static final long MIN_JUMP_NANOS = 50_000_000;
+
     private static final long OWN = Long.MIN_VALUE;
     private static final long UNKNOWN = Long.MIN_VALUE + 1;
 
     private final NodeEnvironment environment;
+    private final boolean isCustom;
 
     /** For each replica, how far its replicated time is ahead of this clock. */
     private final Map<Object, Long> leads = new ConcurrentHashMap<>();
@@ -20,9 +24,11 @@ public final class ClusterClock {
     private volatile long offset = OWN;
 
     private volatile long skew;
+    private volatile Runnable compare = () -> {};
 
     public ClusterClock(NodeEnvironment environment) {
         this.environment = environment;
+        this.isCustom = environment.hasCustomClock();
     }
 
     /** Returns the time in nanoseconds since the epoch; 0 while a starting node knows no clock but its own. */
@@ -40,6 +46,26 @@ public final class ClusterClock {
     /** Whether {@link #agreedNanos} has a time. */
     public boolean isAgreed() {
         return offset != UNKNOWN;
+    }
+
+    /**
+     * Whether the program has moved its own clock ahead since the last comparison, and asks for another comparison if so. A test that
+     * moves the clocks of all its nodes expects its next command to see that time, so commands wait for the result.
+     */
+    public boolean hasJumped() {
+        long known = isCustom ? offset : OWN;
+        boolean hasJumped = known != OWN
+                && known != UNKNOWN
+                && environment.wallNanos() - environment.nanoTime() - known - skew > MIN_JUMP_NANOS;
+        if (hasJumped) {
+            compare.run();
+        }
+        return hasJumped;
+    }
+
+    /** Sets the thread-safe task that has the clocks compared soon. */
+    public void onJump(Runnable task) {
+        compare = task;
     }
 
     /** Has no time until another method sets one. */

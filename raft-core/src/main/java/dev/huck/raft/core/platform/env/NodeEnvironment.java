@@ -29,6 +29,11 @@ public interface NodeEnvironment extends AutoCloseable {
     /** @return this node's wall clock in nanoseconds since the epoch; see {@link ClusterClock} for the time that counts */
     long wallNanos();
 
+    /** Whether the program has supplied the wall clock, and so may move it on all nodes at once. */
+    default boolean hasCustomClock() {
+        return false;
+    }
+
     /** Returns a number that is equal for nodes that read the very same wall clock; 0 if no other node does. */
     default long clockId() {
         return 0;

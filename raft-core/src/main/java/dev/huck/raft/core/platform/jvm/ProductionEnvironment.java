@@ -28,9 +28,11 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.security.SecureRandom;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -95,6 +97,12 @@ public final class ProductionEnvironment implements NodeEnvironment {
     public long wallNanos() {
         Instant now = clock.instant();
         return Math.max(0, Math.min(now.getEpochSecond(), MAX_EPOCH_SECOND)) * 1_000_000_000L + now.getNano();
+    }
+
+    @Override
+    public boolean hasCustomClock() {
+        return !clock.equals(InstantSource.system())
+                && !clock.equals(Clock.system(clock instanceof Clock zoned ? zoned.getZone() : ZoneOffset.UTC));
     }
 
     /** The nodes of a test often share a clock, and expect to see at once that the test has moved it. */

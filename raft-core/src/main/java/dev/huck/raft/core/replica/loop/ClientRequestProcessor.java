@@ -202,10 +202,11 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
 
     /**
      * Whether writes wait because a node that has just started knows no time yet. They would get the time at which the cluster
-     * stopped, and their keys would expire as soon as the time is known.
+     * stopped, and their keys would expire as soon as the time is known. Writes also wait after a {@linkplain ClusterClock#hasJumped jump}.
      */
     private boolean awaitsClock(long now) {
-        if (clock.isAgreed() || writes.isEmpty()) {
+        if (writes.isEmpty() || (clock.isAgreed() && !clock.hasJumped())) {
+            awaitsClockSince = writes.isEmpty() ? awaitsClockSince : null;
             return false;
         }
         long since = awaitsClockSince == null ? now : awaitsClockSince;

@@ -43,6 +43,10 @@ final class ClockComparison {
         return new Range(time - receivedAt, time - askedAt);
     }
 
+    int size() {
+        return voters.size();
+    }
+
     void add(long voter, Range reading) {
         voters.putIfAbsent(voter, reading);
     }

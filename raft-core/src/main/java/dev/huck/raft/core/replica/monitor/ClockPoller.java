@@ -79,6 +79,7 @@ public final class ClockPoller {
         if (!mustBelieveOwnClock()) {
             clock.awaitAgreement();
         }
+        clock.onJump(() -> thread.execute(this::pollAfterJump));
     }
 
     /** Whether a status request or reply belongs to a poll of the clocks. */
@@ -165,6 +166,14 @@ public final class ClockPoller {
         }
     }
 
+    private void pollAfterJump() {
+        Map.Entry<Long, ClockComparison> last = rounds.lastEntry();
+        long own = environment.wallNanos() - environment.nanoTime();
+        if (!isStopped && (last == null || own - last.getValue().own().high() > ClusterClock.MIN_JUMP_NANOS)) {
+            poll();
+        }
+    }
+
     private void believeOwnClock(ClockComparison round) {
         offset = round.own().low();
         clock.followOwnClock();
@@ -201,14 +210,16 @@ public final class ClockPoller {
         if (wall != null && configuration.isVoter(reply.storeId())) {
             round.add(reply.storeId(), round.rangeOf(wall, now));
         }
-        long corrected = round.correct(offset, voters().size() / 2 + 1);
+        int majority = voters().size() / 2 + 1;
+        long corrected = round.correct(offset, majority);
         if (corrected != offset) {
             rounds.headMap(reply.call()).clear(); // Their late replies would undo the correction.
             offset = corrected;
         }
         long skew = round.own().clamp(offset) - offset;
         CoverageMark.OWN_CLOCK_OUTVOTED.reachIf(Math.abs(skew) > INTERVAL_NANOS);
-        clock.follow(offset, skew);
+        // A jump of this node's clock is settled only by a majority.
+        clock.follow(offset, clock.hasJumped() && round.size() < majority ? clock.skewNanos() : skew);
     }
 
     /**

@@ -111,7 +111,9 @@ public final class ReplicatedTimeTickScheduler {
 
     /** Returns the cluster's clock on the scale of replicated time. */
     private long clockWithLead() {
-        return clock.agreedNanos() + state.readContext().leadNanos();
+        // A clock that has jumped may be right, so a read that depends on the time waits for a tick.
+        return (clock.hasJumped() ? environment.wallNanos() : clock.agreedNanos())
+                + state.readContext().leadNanos();
     }
 
     /** Returns the index of this node's last successful tick, which a follower may not have applied yet. */
