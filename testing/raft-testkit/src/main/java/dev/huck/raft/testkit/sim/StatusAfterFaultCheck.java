@@ -95,7 +95,9 @@ final class StatusAfterFaultCheck {
                 cluster.groups().count(isReadable ? "status after a fault: available" : "status after a fault: outage");
                 continue;
             }
-            if (isReadable ? reachesNoMajority(health, group) : isRemoved(asked, group)) {
+            if (isReadable
+                    ? reachesNoMajority(health, group)
+                    : isRemoved(asked, groupThatFailed(health, group, read))) {
                 continue;
             }
             Difference before = differences.get(group.name());
@@ -134,6 +136,17 @@ final class StatusAfterFaultCheck {
                         .anyMatch(leader -> leader != null
                                 && leader.node.status().members().stream()
                                         .noneMatch(member -> member.storeId() == storeId));
+    }
+
+    /** A node that has not replayed the default group's log refuses the reads of all groups. */
+    private static ClusterHealth.GroupHealth groupThatFailed(
+            ClusterHealth health, ClusterHealth.GroupHealth asked, Result read) {
+        boolean lacksDirectory = read instanceof Result.Error error
+                && error.message().startsWith("CLUSTERDOWN this node does not know the groups");
+        return health.groups().stream()
+                .filter(group -> lacksDirectory && group.name().equals(Groups.DEFAULT))
+                .findAny()
+                .orElse(asked);
     }
 
     /** A redirect or a removed node leaves the read to another node, and a group may have been dropped meanwhile. */
