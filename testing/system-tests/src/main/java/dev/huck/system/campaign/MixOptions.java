@@ -16,7 +16,7 @@ import picocli.CommandLine.ParameterException;
 
 /** The options of {@code huck-campaign --mix}, and the loop over the seeds that they control. */
 final class MixOptions {
-    private static final String PATIENCE = "huck.patience.seconds";
+    private static final String TIMEOUT_PROPERTY = "huck.patience.seconds";
 
     @Option(
             names = "--mix",
@@ -43,10 +43,10 @@ final class MixOptions {
     private Path servers;
 
     @Option(
-            names = "--patience",
+            names = "--timeout",
             paramLabel = "SECONDS",
             description = "with --mix: how long to wait for any condition (default: 120)")
-    private int patience = 120;
+    private int timeoutSeconds = 120;
 
     private Duration limit;
 
@@ -58,14 +58,14 @@ final class MixOptions {
     void refuseUnfitOptions(CommandLine line) {
         List<String> unfit = chosen
                 ? List.of("--nodes", "--groups", "--shards", "--engine", "--backend", "--cycles", "--planted")
-                : List.of("--runs", "--for", "--servers", "--patience");
+                : List.of("--runs", "--for", "--servers", "--timeout");
         for (String name : unfit) {
             if (line.getParseResult().hasMatchedOption(name)) {
                 throw new ParameterException(line, name + (chosen ? " does not go with --mix" : " needs --mix"));
             }
         }
-        if ((runs != null && runs < 1) || patience < 1) {
-            throw new ParameterException(line, "--runs and --patience must be positive");
+        if ((runs != null && runs < 1) || timeoutSeconds < 1) {
+            throw new ParameterException(line, "--runs and --timeout must be positive");
         }
         if (servers != null && !Files.isDirectory(servers.resolve(MixCluster.CLONE_JARS))) {
             throw new ParameterException(
@@ -81,7 +81,7 @@ final class MixOptions {
     /** Runs the seeds that are not yet in the ledger, and returns the exit code: 1 if any seed has failed, else 0. */
     int run(FaultCampaignOptions options, Set<CampaignFaultKind> kinds, Path folder) throws Exception {
         // The harness reads this property at its first wait.
-        System.setProperty(PATIENCE, "" + patience);
+        System.setProperty(TIMEOUT_PROPERTY, "" + timeoutSeconds);
         Path checkout = servers == null ? RepositoryPaths.root() : servers.toAbsolutePath();
         long count = runs != null ? runs : limit == null ? 1 : Long.MAX_VALUE;
         long begin = System.nanoTime();

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests the clients of a node that is still replaying a log. */
 @Tag("ci")
 class RestartedNodeTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(1);
 
     private final AtomicBoolean stallsReplay = new AtomicBoolean();
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
@@ -37,7 +37,7 @@ class RestartedNodeTest {
 
     @RegisterExtension
     final TestCluster cluster = TestCluster.of(3, Counter::new)
-            .options(options -> options.leaderPatience(PATIENCE).electionTimeoutMax(Duration.ofSeconds(4)));
+            .options(options -> options.leaderPatience(LEADER_TIMEOUT).electionTimeoutMax(Duration.ofSeconds(4)));
 
     private final class Counter implements Machine {
         private long count;
@@ -113,7 +113,8 @@ class RestartedNodeTest {
         restartAndStall(Groups.DEFAULT);
         try (Client client = cluster.node(2).groups().client("g")) {
             CompletableFuture<Result> reply = client.send("count").toCompletableFuture();
-            assertThrows(TimeoutException.class, () -> reply.get(PATIENCE.toMillis() + 100, TimeUnit.MILLISECONDS));
+            assertThrows(
+                    TimeoutException.class, () -> reply.get(LEADER_TIMEOUT.toMillis() + 100, TimeUnit.MILLISECONDS));
             stallsReplay.set(false);
             release();
             assertEquals(new Result.Int(1), done(reply));
