@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.harness.Await;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.NodeProblem;
 import dev.huck.raft.api.Options;
@@ -13,7 +14,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,7 +48,7 @@ class WrongClockTest {
 
     @ParameterizedTest
     @CsvSource({"0, 0", "2, 0", "0, 5"})
-    void oneWrongClockChangesNothingAndIsNamed(int shards, int protocolMax) throws InterruptedException {
+    void oneWrongClockChangesNothingAndIsNamed(int shards, int protocolMax) throws Exception {
         // A cluster that a held node creates has only the first release's commands, and so no expiry.
         try (TestCluster cluster =
                 start(3, options -> options.shards(shards).protocolMax(clocks.size() == 1 ? 0 : protocolMax))) {
@@ -60,7 +60,7 @@ class WrongClockTest {
                 clocks.get(wrong).error = error;
                 String named = cluster.node(wrong).status().id();
                 String direction = error.isNegative() ? "behind" : "ahead";
-                await(() -> problems(cluster.node((wrong + 1) % 3)).stream()
+                Await.until("the wrong clock is named", () -> problems(cluster.node((wrong + 1) % 3)).stream()
                         .anyMatch(problem -> problem.kind() == NodeProblem.Kind.CLOCK
                                 && problem.node().equals(named)
                                 && problem.description().contains("1000 days " + direction)));
@@ -72,11 +72,11 @@ class WrongClockTest {
     }
 
     @Test
-    void clockBeyondTheRangeOfNanosecondsIsOutvotedToo() throws InterruptedException {
+    void clockBeyondTheRangeOfNanosecondsIsOutvotedToo() throws Exception {
         try (TestCluster cluster = start(3, options -> {})) {
             int wrong = cluster.leader();
             clocks.get(wrong).error = YEARS.multipliedBy(100);
-            await(() -> has(cluster.node(wrong), NodeProblem.Kind.CLOCK));
+            Await.until("the cluster has noticed the clock", () -> has(cluster.node(wrong), NodeProblem.Kind.CLOCK));
             assertTimeIsRight(cluster);
         }
     }
@@ -103,14 +103,14 @@ class WrongClockTest {
 
     @ParameterizedTest
     @CsvSource({"PT1H", "P1000D"})
-    void absoluteTimesFollowTheCorrectedClockOfASingleNode(Duration error) throws InterruptedException {
+    void absoluteTimesFollowTheCorrectedClockOfASingleNode(Duration error) throws Exception {
         try (TestCluster cluster = start(1, options -> {})) {
             clocks.get(0).error = error;
             cluster.send("SET", "during", "v");
             clocks.get(0).error = Duration.ZERO;
             assertTimeIsRight(cluster);
             assertStreamIdIsRight(cluster);
-            await(() -> has(cluster.node(0), NodeProblem.Kind.TIME_AHEAD));
+            Await.until("the lead is reported", () -> has(cluster.node(0), NodeProblem.Kind.TIME_AHEAD));
 
             cluster.send("SET", "old", "v", "EX", 600);
             cluster.send("HSET", "hash", "field", "v");
@@ -125,31 +125,33 @@ class WrongClockTest {
             long keys = cluster.send("DBSIZE").asLong();
             long setAt = System.nanoTime();
             cluster.send("SET", "brief", "v", "PX", 300);
-            await(() -> cluster.send("DBSIZE").asLong() == keys);
+            Await.until("the key is removed", () -> cluster.send("DBSIZE").asLong() == keys);
             assertTrue(System.nanoTime() - setAt >= Duration.ofMillis(300).toNanos());
         }
     }
 
     @Test
-    void idleGroupLogsThatTheClockWasSetBack() throws InterruptedException {
+    void idleGroupLogsThatTheClockWasSetBack() throws Exception {
         try (TestCluster cluster = start(1, options -> {})) {
             cluster.send("SET", "key", "v", "EX", 4_000);
             clocks.get(0).error = Duration.ofHours(1);
             cluster.send("SET", "during", "v");
             clocks.get(0).error = Duration.ZERO;
-            await(() -> cluster.send("TTL", "key").asLong() > 3_600);
+            Await.until(
+                    "the cluster has noticed the clock",
+                    () -> cluster.send("TTL", "key").asLong() > 3_600);
         }
     }
 
     @Test
-    void keyIsRemovedOnTimeAfterTheLeadHasShrunkWithoutAWrite() throws InterruptedException {
+    void keyIsRemovedOnTimeAfterTheLeadHasShrunkWithoutAWrite() throws Exception {
         try (TestCluster cluster = start(1, options -> {})) {
             clocks.get(0).error = Duration.ofHours(1);
             cluster.send("SET", "during", "v");
             clocks.get(0).error = Duration.ZERO;
             cluster.send("SET", "key", "v", "EX", 600);
             clocks.get(0).error = Duration.ofMinutes(11);
-            await(() -> cluster.send("DBSIZE").asLong() == 1);
+            Await.until("the key is removed", () -> cluster.send("DBSIZE").asLong() == 1);
         }
     }
 
@@ -178,13 +180,5 @@ class WrongClockTest {
 
     private static boolean has(Node node, NodeProblem.Kind kind) {
         return problems(node).stream().anyMatch(problem -> problem.kind() == kind);
-    }
-
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() < deadline, "timed out");
-            Thread.sleep(20);
-        }
     }
 }
