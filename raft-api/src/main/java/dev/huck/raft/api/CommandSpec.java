@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@code denyoom}, {@code may_grow}: a write that is refused while the heap is nearly full.
- *   <li>{@code audit}: the client's node logs who has sent the command, with its arguments and its outcome. This applies to
+ *   <li>{@code audit}: the client's node logs who sent the command, with its arguments and its outcome. This applies to
  *       the commands of the default group's kind of state machine.
  *   <li>{@code may_replicate}: {@code CLIENT PAUSE WRITE} delays the command, even if it is not a {@code write}.
  *   <li>{@code no_resend}: a blocking command that changes state before it blocks. If its replica moves away, the command

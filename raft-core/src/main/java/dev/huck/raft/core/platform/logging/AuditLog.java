@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Writes the lines that say who has changed the cluster, and with which outcome. Thread-safe. */
+/** Writes the lines that say who changed the cluster, and with which outcome. Thread-safe. */
 public final class AuditLog {
     /** The flag of the commands that get a line. */
     private static final String FLAG = "audit";

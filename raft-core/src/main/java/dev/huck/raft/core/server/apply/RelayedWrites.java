@@ -7,7 +7,7 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers who has sent the forwarded writes that the leader has answered before this node has applied them. Only the
+ * Remembers who sent the forwarded writes that the leader has answered before this node has applied them. Only the
  * run of a script shows whether it needs an audit line. State machine thread only.
  */
 final class RelayedWrites {
@@ -34,7 +34,7 @@ final class RelayedWrites {
         }
     }
 
-    /** Returns who has sent a write; null unless that is a client of this node. */
+    /** Returns who sent a write; null unless that is a client of this node. */
     @Nullable
     Actor actorOf(@Nullable CommandOrigin origin) {
         for (RelayedWrite write : writes) {

@@ -101,7 +101,7 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
         return true;
     }
 
-    /** Returns who has sent a forwarded write that the leader has already answered; null for any other write. */
+    /** Returns who sent a forwarded write that the leader has already answered; null for any other write. */
     @Nullable
     Actor actorOfRelayed(EntryCommandReader call) {
         return replyScheduler.relayedWrites().actorOf(call.origin());
