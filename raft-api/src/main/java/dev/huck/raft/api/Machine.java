@@ -64,6 +64,28 @@ public interface Machine extends RedisHooks {
     void restore(DataInput in) throws IOException;
 
     /**
+     * Captures the current state, so that the replicas can compare their states. Called on the state machine's thread between
+     * two commands, at the same log index on all replicas, so it should be quick. If equal states have equal snapshots, return
+     * {@code Optional.of(ComparableState.of(snapshot()))}.
+     *
+     * @return the captured state; empty, the default, if replicas compare only the results of writes
+     */
+    default Optional<ComparableState> comparableState() {
+        return Optional.empty();
+    }
+
+    /**
+     * Whether the node makes sure that a changed program does not change what earlier writes have done. The node then takes a
+     * snapshot when it stops, and a replay must give each accepted write the result that the write had the first time. That
+     * suits a state whose snapshot is written within seconds. Called on a new instance.
+     *
+     * @return false, the default, if a replay must only accept and refuse the same writes
+     */
+    default boolean isReplayVerified() {
+        return false;
+    }
+
+    /**
      * Returns the first command to execute in a cluster that is started from a backup. The old cluster may have served
      * clients after the backup was taken, and those clients may still hold locks or numbers that the backup does not
      * know about. Use this command to revoke such grants, or to make sure that no number is issued twice. Called on an
