@@ -83,9 +83,7 @@ import dev.huck.raft.api.UnescapedErrors;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
-import dev.huck.raft.api.internal.DatabaseUseListener;
 import dev.huck.raft.api.internal.LoggedRefusals;
-import dev.huck.raft.api.internal.ReadPrefetcher;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -96,7 +94,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine of the Redis clone: the keys, their values and the Redis commands that work on them. */
-public final class CloneMachine implements Machine, DatabaseUseListener, ReadPrefetcher, UnescapedErrors {
+public final class CloneMachine implements Machine, UnescapedErrors {
     private final CommandVersionGate versionGate = new CommandVersionGate();
     private final ScanCursors scanCursors = new ScanCursors(versionGate);
     private final ReadOnlyMode readOnly = new ReadOnlyMode();
@@ -217,7 +215,7 @@ public final class CloneMachine implements Machine, DatabaseUseListener, ReadPre
     }
 
     @Override
-    public void onDatabaseUsed(Caller caller, int number, String command) {
+    public void databaseUsed(Caller caller, int number, String command) {
         shardCheck.onDatabaseUsed(caller, number, command);
     }
 

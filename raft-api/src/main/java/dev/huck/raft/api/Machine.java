@@ -215,4 +215,16 @@ public interface Machine extends RedisHooks {
      * nor replies may change. Called on any thread; must not block or throw.
      */
     default void reclaimMemory() {}
+
+    /**
+     * Finds an optional interface, such as {@link SchemaAware} or {@link DiskState}, in this state machine or in one that it
+     * {@linkplain ForwardingMachine wraps}. The node uses this method instead of {@code instanceof}. May be called on any thread.
+     *
+     * @param type an interface, or the class of a state machine
+     * @param <T> that type
+     * @return by default this instance if it has the type, and otherwise empty
+     */
+    default <T> Optional<T> capability(Class<T> type) {
+        return type.isInstance(this) ? Optional.of(type.cast(this)) : Optional.empty();
+    }
 }

@@ -1,6 +1,7 @@
 package dev.huck.raft.api;
 
 import dev.huck.raft.api.internal.Redis;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,16 @@ public interface RedisHooks {
     default int databases() {
         return 1;
     }
+
+    /**
+     * Called when the node answers a command itself for a client in a database other than 0, so that the state machine also
+     * learns of clients that send it no command. Called on the connection's thread, so it must not access replicated data.
+     *
+     * @param caller the client's connection
+     * @param database the client's database
+     * @param command the name of the command, such as {@code select} or {@code publish}
+     */
+    default void databaseUsed(Caller caller, int database, String command) {}
 
     /**
      * Returns the settings that are part of the replicated data, and therefore equal on every node. {@code CONFIG GET}
@@ -108,4 +119,12 @@ public interface RedisHooks {
     default String redisVersion(int inUse) {
         return Redis.VERSION;
     }
+
+    /**
+     * Announces several reads that will soon run, so that the state machine can load their data into the processor's cache
+     * at the same time. Called on the state machine's thread; must neither change the state nor throw.
+     *
+     * @param reads the commands, whose arguments may be invalid; the list is valid only during the call
+     */
+    default void prefetch(List<Command> reads) {}
 }

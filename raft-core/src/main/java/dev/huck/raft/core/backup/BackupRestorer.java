@@ -139,8 +139,9 @@ public final class BackupRestorer {
     private List<Command> load(BackupFile backup, Machine machine) throws IOException {
         List<Command> first = new ArrayList<>();
         source.loadIntoMachine(backup, machine).ifPresent(first::add);
-        if (machine instanceof LeaseAware leases && !environment.formerLease().isZero()) {
-            first.add(leases.holdGrants(environment.formerLease()));
+        if (!environment.formerLease().isZero()) {
+            machine.capability(LeaseAware.class)
+                    .ifPresent(leases -> first.add(leases.holdGrants(environment.formerLease())));
         }
         return first;
     }

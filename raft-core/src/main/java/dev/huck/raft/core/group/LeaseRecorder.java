@@ -11,6 +11,7 @@ import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.server.connection.LocalClient;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -26,8 +27,14 @@ record LeaseRecorder(GroupNode node, EventThread thread, DirectoryClient directo
                 && !group.isRestoring()
                 && group.kind().equals(Groups.DEFAULT)
                 && directory.protocol() >= FormerLeases.MIN_PROTOCOL
-                && node.home().context().machine() instanceof LeaseAware machine
-                && directory.cluster().status().configuration().machine() >= machine.firstVersionWithHold();
+                && leases().filter(machine ->
+                                directory.cluster().status().configuration().machine()
+                                        >= machine.firstVersionWithHold())
+                        .isPresent();
+    }
+
+    private Optional<LeaseAware> leases() {
+        return node.home().context().machine().capability(LeaseAware.class);
     }
 
     /**
@@ -37,7 +44,7 @@ record LeaseRecorder(GroupNode node, EventThread thread, DirectoryClient directo
      * @param hasBackup whether a backup follows, whose state knows of leases if the group can't be asked
      */
     CompletionStage<?> record(GroupRecord group, List<String> responding, boolean hasBackup) {
-        LeaseAware machine = (LeaseAware) node.home().context().machine();
+        LeaseAware machine = leases().orElseThrow();
         CompletableFuture<OptionalLong> answer = new CompletableFuture<>();
         if (group.hasQuorum(responding)) {
             ask(

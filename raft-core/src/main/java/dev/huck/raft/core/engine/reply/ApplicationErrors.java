@@ -71,7 +71,9 @@ public final class ApplicationErrors {
 
     /** Returns a state machine's error as it is sent, so that no node or client takes it for one of Huck's. */
     public static String escaped(Machine machine, String error) {
-        return machine instanceof UnescapedErrors errors && errors.isSentUnescaped(error)
+        return machine.capability(UnescapedErrors.class)
+                        .filter(errors -> errors.isSentUnescaped(error))
+                        .isPresent()
                 ? error
                 : ReservedErrors.escape(error);
     }

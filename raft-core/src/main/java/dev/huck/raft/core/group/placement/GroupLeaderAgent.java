@@ -135,12 +135,16 @@ public final class GroupLeaderAgent {
 
     private List<Command> recreationCommands(GroupDirectory latest, GroupRecord group) {
         List<Command> commands = new ArrayList<>();
-        if (context.machine() instanceof RecreationAware machine && latest.mayBeRecreated(group)) {
-            commands.add(machine.afterRecreation());
+        if (latest.mayBeRecreated(group)) {
+            context.machine()
+                    .capability(RecreationAware.class)
+                    .ifPresent(machine -> commands.add(machine.afterRecreation()));
         }
         Duration lease = latest.formerLease(group.name());
-        if (context.machine() instanceof LeaseAware machine && !lease.isZero()) {
-            commands.add(machine.holdGrants(lease));
+        if (!lease.isZero()) {
+            context.machine()
+                    .capability(LeaseAware.class)
+                    .ifPresent(machine -> commands.add(machine.holdGrants(lease)));
         }
         return commands;
     }

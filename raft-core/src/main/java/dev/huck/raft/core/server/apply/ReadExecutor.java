@@ -5,7 +5,6 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.internal.ReadPrefetcher;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
@@ -51,6 +50,7 @@ final class ReadExecutor {
     /** The reads that the metrics don't count yet, by the position of their metric's name. */
     private final long[] executed = new long[METRIC_NAMES.size()];
 
+    private final List<Command> prefetched = new ArrayList<>(PREFETCHED_READS);
     private final ConnectionsAwaitingProcessing pending;
     private final ReplicatedState state;
     private final Replicator replicator;
@@ -95,23 +95,21 @@ final class ReadExecutor {
      * @param position the position of the first read's connection among the touched connections
      */
     void prefetchFrom(QueuedClientCommand first, int position) {
-        if (!needsPrefetch(first)
-                || state.outOfServiceError() != null
-                || !(state.machine() instanceof ReadPrefetcher prefetcher)) {
+        if (!needsPrefetch(first) || state.outOfServiceError() != null) {
             return;
         }
-        List<Command> commands = new ArrayList<>(PREFETCHED_READS);
         int end = Math.min(pending.touchedCount(), position + PREFETCHED_READS);
-        for (int at = position; at < end && commands.size() < PREFETCHED_READS; at++) {
+        for (int at = position; at < end && prefetched.size() < PREFETCHED_READS; at++) {
             QueuedClientCommand each = pending.touchedAt(at).queue.head();
-            for (; each != null && needsPrefetch(each) && commands.size() < PREFETCHED_READS; each = each.next) {
+            for (; each != null && needsPrefetch(each) && prefetched.size() < PREFETCHED_READS; each = each.next) {
                 ((QueuedRead) each).isPrefetched = true;
-                commands.add(Objects.requireNonNull(each.command()));
+                prefetched.add(Objects.requireNonNull(each.command()));
             }
         }
-        if (commands.size() > 1) {
-            prefetcher.prefetch(commands);
+        if (prefetched.size() > 1) {
+            state.machine().prefetch(prefetched);
         }
+        prefetched.clear();
     }
 
     private static boolean needsPrefetch(QueuedClientCommand operation) {

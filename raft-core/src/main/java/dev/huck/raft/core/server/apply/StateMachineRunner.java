@@ -7,7 +7,6 @@ import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
@@ -35,6 +34,7 @@ import dev.huck.raft.core.server.machine.InternalLogCommands;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.ReplicatedStateListener;
 import dev.huck.raft.core.server.program.IncompatibleProgramException;
+import dev.huck.raft.core.server.program.SchemaTable;
 import dev.huck.raft.core.server.pubsub.KeyTracker;
 import dev.huck.raft.core.server.pubsub.PubSubService;
 import dev.huck.raft.core.server.pubsub.SubscriberCountReporter;
@@ -480,7 +480,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
 
     @Override
     public boolean hasSchema() {
-        return state.machine() instanceof SchemaAware;
+        return SchemaTable.hasSchema(state.machine());
     }
 
     @Override

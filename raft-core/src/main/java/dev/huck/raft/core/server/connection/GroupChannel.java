@@ -8,7 +8,6 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.internal.DatabaseUseListener;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.api.spi.SessionDetails;
@@ -194,8 +193,8 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
 
     /** Tells the state machine that the node answers a command of a client in a database. */
     void reportDatabase(int database, String command) {
-        if (database != 0 && context.machine() instanceof DatabaseUseListener listener) {
-            listener.onDatabaseUsed(caller, database, command);
+        if (database != 0) {
+            context.machine().databaseUsed(caller, database, command);
         }
     }
 

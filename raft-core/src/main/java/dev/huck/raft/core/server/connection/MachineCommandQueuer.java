@@ -8,7 +8,6 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
 import dev.huck.raft.api.spi.ClientConnection;
@@ -20,6 +19,7 @@ import dev.huck.raft.core.server.acl.UnsupportedRedisCommands;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.machine.RecordingApplier;
 import dev.huck.raft.core.server.machine.WriteExecutor;
+import dev.huck.raft.core.server.program.SchemaTable;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.QueuedClientCommand.Tracking;
 import dev.huck.raft.core.server.queue.QueuedLocalCommand;
@@ -191,7 +191,7 @@ final class MachineCommandQueuer {
     /** Whether a retry would be replaced by an equivalent command. A typed service replaces only names. */
     private boolean mayReplaceInSession(Command replacement) {
         CommandSpec spec = context.machine().commands().spec(replacement);
-        return context.machine() instanceof SchemaAware
+        return SchemaTable.hasSchema(context.machine())
                 || (spec != null && spec.flags().contains("in_session"));
     }
 

@@ -3,6 +3,7 @@ package dev.huck.raft.core.server.machine;
 import dev.huck.raft.api.CommitPoint;
 import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
@@ -41,6 +42,9 @@ public final class DiskStateKeeper {
     /** Commits that are due by time take at most this fraction of the state machine thread. */
     private static final int TIMED_COMMIT_SHARE = 10;
 
+    /** Restores the snapshots, because it may be a wrapper of the store that adds something to them. */
+    private final Machine machine;
+
     private final DiskState store;
     private final Path folder;
     private final LongSupplier nanoTime;
@@ -59,17 +63,19 @@ public final class DiskStateKeeper {
         void run() throws IOException;
     }
 
-    private DiskStateKeeper(DiskState store, Path folder, LongSupplier nanoTime, CommitPoint committed) {
+    private DiskStateKeeper(
+            Machine machine, DiskState store, Path folder, LongSupplier nanoTime, CommitPoint committed) {
+        this.machine = machine;
         this.store = store;
         this.folder = folder;
         this.nanoTime = nanoTime;
         this.committed = committed;
     }
 
-    static DiskStateKeeper open(DiskState store, Path folder, LongSupplier nanoTime) {
+    static DiskStateKeeper open(Machine machine, DiskState store, Path folder, LongSupplier nanoTime) {
         try {
             return new DiskStateKeeper(
-                    store, folder, nanoTime, store.open(folder).orElse(NO_STATE));
+                    machine, store, folder, nanoTime, store.open(folder).orElse(NO_STATE));
         } catch (HuckException.StartFailed e) {
             throw e; // The state machine has said what to do, and its folder is intact.
         } catch (IOException | RuntimeException e) {
@@ -176,7 +182,7 @@ public final class DiskStateKeeper {
         snapshots.restore(full, in -> {
             clients.add(ReplicatedClientState.read(in));
             onClients.accept(full, clients.get(0));
-            store.restore(in);
+            machine.restore(in);
         });
         EngineState state =
                 new EngineState(full.position(), full.configuration(), full.stamp(), full.digest(), clients.get(0));

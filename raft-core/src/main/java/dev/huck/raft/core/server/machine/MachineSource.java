@@ -31,12 +31,13 @@ public final class MachineSource implements Supplier<Machine>, Closeable {
     public static MachineSource open(Supplier<? extends Machine> supplier, NodeEnvironment environment)
             throws IOException {
         Machine first = supplier.get();
+        DiskState store = first.capability(DiskState.class).orElse(null);
         return new MachineSource(
                 supplier,
                 first,
-                first instanceof DiskState state
-                        ? DiskStateKeeper.open(state, environment.stateFolder(), environment::nanoTime)
-                        : null);
+                store == null
+                        ? null
+                        : DiskStateKeeper.open(first, store, environment.stateFolder(), environment::nanoTime));
     }
 
     /** Returns a source of state machines whose state is in the heap. */

@@ -273,9 +273,7 @@ public final class WriteExecutor {
 
     private static void reportDroppedTick(Machine machine, AppliedWriteContext context) throws StateMachineFault {
         try {
-            if (machine instanceof DroppedTickHandler handler) {
-                handler.tickDropped(context);
-            }
+            machine.capability(DroppedTickHandler.class).ifPresent(handler -> handler.tickDropped(context));
         } catch (Throwable e) {
             throw new StateMachineFault(e);
         }
@@ -295,7 +293,8 @@ public final class WriteExecutor {
         try {
             if (machine.nextTick(context.leadNanos()) <= context.nanos()) {
                 machine.tick(context);
-                if (machine instanceof TimerOutcomes timers) {
+                TimerOutcomes timers = machine.capability(TimerOutcomes.class).orElse(null);
+                if (timers != null) {
                     outcomes.timersRan(policies.currentNumber(), timers.outcomesOfLastTick(), context.ordinal());
                 }
             }

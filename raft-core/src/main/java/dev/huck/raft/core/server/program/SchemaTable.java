@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -33,12 +34,21 @@ public final class SchemaTable {
 
     /** Returns the schema of a state machine; empty if it has none. */
     public static String schemaOf(Machine machine) {
-        return machine instanceof SchemaAware described ? described.schema() : "";
+        return described(machine).map(SchemaAware::schema).orElse("");
+    }
+
+    public static boolean hasSchema(Machine machine) {
+        return described(machine).isPresent();
+    }
+
+    private static Optional<SchemaAware> described(Machine machine) {
+        return machine.capability(SchemaAware.class);
     }
 
     /** Throws {@link IncompatibleProgramException} if a state machine contradicts a recorded schema. */
     public static void check(Machine machine, String recorded, boolean hasOtherMembers) {
-        if (!recorded.isEmpty() && machine instanceof SchemaAware described && !recorded.equals(described.schema())) {
+        SchemaAware described = described(machine).orElse(null);
+        if (!recorded.isEmpty() && described != null && !recorded.equals(described.schema())) {
             List<String> conflicts = described.conflictsWith(recorded, hasOtherMembers);
             if (!conflicts.isEmpty()) {
                 throw IncompatibleProgramException.conflicts(conflicts);

@@ -231,7 +231,7 @@ public final class Storm {
      */
     public Storm sharded() {
         Machine sample = machines.get();
-        if (sample.sharding() == null || sample instanceof DiskState) {
+        if (sample.sharding() == null || sample.capability(DiskState.class).isPresent()) {
             throw new IllegalStateException(
                     "a sharded storm needs a state machine that implements sharding() and keeps its state in the heap");
         }
