@@ -2,6 +2,7 @@ package dev.huck.raft.api;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 
 /**
  * The state machine's state at one log index, captured so that the replicas can compare it while commands continue.
@@ -33,6 +34,29 @@ public interface ComparableState {
     static ComparableState blocking(ComparableState state) {
         StateChecksum computed = StateChecksum.of(state);
         return checksum -> checksum.addAll(computed);
+    }
+
+    /**
+     * Combines the states of a state machine's components.
+     *
+     * @param states are added in this order, and discarded together
+     * @return the whole state
+     */
+    static ComparableState allOf(List<ComparableState> states) {
+        List<ComparableState> all = List.copyOf(states);
+        return new ComparableState() {
+            @Override
+            public void addTo(StateChecksum checksum) throws IOException {
+                for (ComparableState state : all) {
+                    state.addTo(checksum);
+                }
+            }
+
+            @Override
+            public void discard() {
+                all.forEach(ComparableState::discard);
+            }
+        };
     }
 
     /**

@@ -184,7 +184,13 @@ public final class StateChecksum {
             add(hash);
         }
 
-        void addBytesOf(Snapshot snapshot) throws IOException {
+        /**
+         * Adds an element of any size, without keeping it in memory.
+         *
+         * @param snapshot writes the element's bytes; it is not discarded
+         * @throws IOException if {@code snapshot} throws it
+         */
+        public void addBytesOf(Snapshot snapshot) throws IOException {
             OutputStream cancellable = new OutputStream() {
                 @Override
                 public void write(int value) {
