@@ -18,15 +18,11 @@ import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.MemorySharing;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Sharding;
 import dev.huck.raft.api.WriteContext;
-import dev.huck.raft.api.internal.IncrementalSharding;
-import dev.huck.raft.api.internal.MemorySharing;
-import dev.huck.raft.api.internal.ResendableBlocking;
-import dev.huck.raft.api.internal.ShardedScripts;
-import dev.huck.raft.api.internal.ShardedStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,8 +41,7 @@ import org.jspecify.annotations.Nullable;
  * Lets the clone be sharded, and share a node's memory with other groups. Its shared state is its settings, its loaded scripts and its
  * function libraries.
  */
-final class CloneSharding
-        implements Sharding, IncrementalSharding, MemorySharing, ShardedScripts, ShardedStatus, ResendableBlocking {
+final class CloneSharding implements Sharding, MemorySharing {
     private static final String SHARED_STATE = "shared-state";
     private static final String SETTINGS_PART = "settings ";
 
@@ -191,6 +186,11 @@ final class CloneSharding
             }
         }
         return Command.of(SHARED_STATE, words.toArray());
+    }
+
+    @Override
+    public MemorySharing memorySharing() {
+        return this;
     }
 
     @Override

@@ -73,6 +73,15 @@ public interface Caller {
     }
 
     /**
+     * Whether the client has reached this shard through the shard's own port, and so takes it for a master of a Redis Cluster.
+     *
+     * @return false at any other port, and if the port's node has no replica of the shard
+     */
+    default boolean isAtShardPort() {
+        return false;
+    }
+
+    /**
      * The database that the client has chosen with {@code SELECT}. A write command must carry the database number in
      * its arguments; see {@link Applier#replace}.
      *

@@ -1,7 +1,7 @@
 package dev.huck.example.clone.store;
 
 import dev.huck.raft.api.CommandException;
-import dev.huck.raft.api.internal.MemorySharing.Grant;
+import dev.huck.raft.api.MemorySharing.Grant;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;

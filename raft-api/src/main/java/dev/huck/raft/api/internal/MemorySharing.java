@@ -6,42 +6,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implemented by the {@link Sharding} of a state machine that limits its own memory, so that its replicas on one node, of shards and
- * of other groups, divide the node's limits. Each node writes a {@link Grant} to the log of each of its groups, and a group
- * keeps within all its grants. So every replica decides alike, although the nodes hold different groups.
+ * Released servers implement this interface.
+ *
+ * @deprecated Override {@link Sharding#memorySharing}.
  */
-public interface MemorySharing {
-    /** The {@link Usage#oldestAccessMillis} of a replica that does not evict by age. */
-    long NO_ACCESS_TIME = -1;
+@Deprecated
+public interface MemorySharing extends Sharding {
+    long NO_ACCESS_TIME = dev.huck.raft.api.MemorySharing.NO_ACCESS_TIME;
 
-    /**
-     * What one node allows a group. All sizes are upper bounds on the group's data in bytes, and 0 is no bound.
-     *
-     * @param heapLimit the part of the heap that the node's other groups do not use
-     * @param reserved the part of that limit that the node has promised to no other group
-     * @param isHeapFull whether the node has measured that its heap is too full for any more data
-     * @param maxMemory a shard's part of the node's limit of memory
-     * @param evictionSettings those for which {@code maxMemory} is valid
-     */
+    /** The released form of {@link dev.huck.raft.api.MemorySharing.Grant}. */
     record Grant(long heapLimit, long reserved, boolean isHeapFull, long maxMemory, String evictionSettings) {
-        /** The grant that limits nothing. */
         public static final Grant NONE = new Grant(0, 0, false, 0, "");
     }
 
-    /**
-     * The memory of one replica.
-     *
-     * @param bytes the size of the data
-     * @param heapBudget the bytes that the data of all groups may take on this node; 0 if unknown
-     * @param shortages a count that rises whenever a write has needed more than is reserved
-     * @param awaitedBytes the growth for which a blocked write waits; 0 for none
-     * @param maxMemory the limit in force, after all grants; 0 for none
-     * @param evictionSettings a word that changes with the limit of memory and its policy
-     * @param canEvict whether the data would shrink if the limit were lower
-     * @param oldestAccessMillis about when the next key to evict was last used, by the wall clock; {@link #NO_ACCESS_TIME} unless
-     *     the least recently used keys are evicted
-     * @param grants by the id of their node
-     */
+    /** The released form of {@link dev.huck.raft.api.MemorySharing.Usage}. */
     record Usage(
             long bytes,
             long heapBudget,
@@ -53,33 +31,16 @@ public interface MemorySharing {
             long oldestAccessMillis,
             Map<String, Grant> grants) {}
 
-    /**
-     * The first command version that has the write of {@link #grant}. May be called on any thread.
-     *
-     * @return the version
-     */
     int firstGrantVersion();
 
-    /**
-     * Whether any node limits this instance. May be called on any thread.
-     *
-     * @return false if {@link Usage#grants} is empty
-     */
     boolean hasGrants();
 
-    /**
-     * Measures this instance. Called on the state machine's thread.
-     *
-     * @return the present usage
-     */
     Usage memoryUsage();
 
-    /**
-     * Returns the write that replaces a node's grant. May be called on any thread.
-     *
-     * @param node the node's id
-     * @param grant null to revoke the grant
-     * @return the write, which may be repeated
-     */
     Command grant(String node, @Nullable Grant grant);
+
+    @Override
+    default dev.huck.raft.api.MemorySharing memorySharing() {
+        return new ReleasedMemorySharing(this);
+    }
 }

@@ -8,10 +8,10 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.MembershipChange;
+import dev.huck.raft.api.MemorySharing;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.ProblemEvent;
-import dev.huck.raft.api.internal.MemorySharing;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.core.engine.ClusterHealthSource;
 import dev.huck.raft.core.group.connection.GroupEndpoint;
@@ -31,6 +31,7 @@ import dev.huck.raft.core.server.connection.ClientChannels;
 import dev.huck.raft.core.server.connection.ClientSession;
 import dev.huck.raft.core.server.connection.GroupContext;
 import dev.huck.raft.core.server.connection.RouterFactory;
+import dev.huck.raft.core.server.machine.ShardingHooks;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -83,13 +84,14 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
         if (polling != null) {
             polling.start();
         }
-        if (runtime == null && home.context().machine().sharding() instanceof MemorySharing) {
+        if (runtime == null && ShardingHooks.memorySharing(home.context().machine()) != null) {
             // The backup of one of several groups has grants, which the runtime revokes. The runtime replaces this
             // listener.
             home.runner().onApplied(() -> {
-                if (runtime == null
-                        && home.context().machine().sharding() instanceof MemorySharing sharing
-                        && sharing.hasGrants()) {
+                MemorySharing sharing = runtime == null
+                        ? ShardingHooks.memorySharing(home.context().machine())
+                        : null;
+                if (sharing != null && sharing.hasGrants()) {
                     directoryChanged();
                 }
             });

@@ -1,7 +1,7 @@
 package dev.huck.example.clone.command.script;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.internal.ShardedScripts.CachedScript;
+import dev.huck.raft.api.Sharding.CachedScript;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -58,7 +58,7 @@ public final class NodeScriptCache {
         }
     }
 
-    /** See {@link dev.huck.raft.api.internal.ShardedScripts#scriptsOf}. */
+    /** See {@link dev.huck.raft.api.Sharding#scriptsOf}. */
     public List<CachedScript> scriptsOf(Command command) {
         return switch (command.name()) {
             case "eval", "eval_ro" -> {

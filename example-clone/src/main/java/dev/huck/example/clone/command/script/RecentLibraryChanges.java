@@ -43,7 +43,7 @@ public final class RecentLibraryChanges {
         onChanged(ALL, command, new Result.Simple("OK"));
     }
 
-    /** See {@link dev.huck.raft.api.internal.ShardedScripts#replyOfMaster}. */
+    /** See {@link dev.huck.raft.api.Sharding#replyOfMaster}. */
     public synchronized @Nullable Result replyOfMaster(Command command, @Nullable String error, int master) {
         if (!command.name().equals("function") || (error != null && !error.startsWith(REPETITION_ERROR))) {
             return null;

@@ -10,7 +10,6 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
-import dev.huck.raft.api.internal.ShardPortClient;
 import java.io.IOException;
 import java.util.Arrays;
 
@@ -53,8 +52,7 @@ final class ShardPortScripts {
 
     /** Returns the command to log for a client's script, which is that script unless the client is at the shard's port. */
     static Command wrap(Caller caller, Command script) {
-        if (!(caller instanceof ShardPortClient client && client.isAtShardPort())
-                || caller.version() < CommandVersionGate.REDIS_8_VERSION) {
+        if (!caller.isAtShardPort() || caller.version() < CommandVersionGate.REDIS_8_VERSION) {
             return script;
         }
         Object[] words = new Object[script.count() + 1];

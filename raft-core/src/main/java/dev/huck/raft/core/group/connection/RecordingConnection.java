@@ -1,7 +1,6 @@
 package dev.huck.raft.core.group.connection;
 
 import dev.huck.raft.api.Client;
-import dev.huck.raft.api.internal.ShardPortClient;
 import dev.huck.raft.api.internal.SharedBudget;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
@@ -12,6 +11,7 @@ import dev.huck.raft.core.engine.reply.OutputRecorder;
 import dev.huck.raft.core.engine.reply.RecordedOutput;
 import dev.huck.raft.core.server.connection.ConnectionSettings;
 import dev.huck.raft.core.server.connection.GroupChannel;
+import dev.huck.raft.core.server.connection.ShardPortConnection;
 import dev.huck.raft.core.server.connection.SingleReplyConnection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * The connection that a group's {@link GroupChannel} writes to when its client uses several groups. Output that the client has
  * not consumed counts against a budget of the node, because writes and messages can't wait for the client as reads do.
  */
-public final class RecordingConnection implements ClientConnection, SingleReplyConnection, ShardPortClient {
+public final class RecordingConnection implements ClientConnection, SingleReplyConnection, ShardPortConnection {
     private final ClientDescription client;
     private final GroupConnection.Listener listener;
     private final OutputRecorder recorder = new OutputRecorder();

@@ -1,14 +1,15 @@
 package dev.huck.raft.core.group.memory;
 
 import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.internal.MemorySharing;
-import dev.huck.raft.api.internal.MemorySharing.Grant;
-import dev.huck.raft.api.internal.MemorySharing.Usage;
+import dev.huck.raft.api.MemorySharing;
+import dev.huck.raft.api.MemorySharing.Grant;
+import dev.huck.raft.api.MemorySharing.Usage;
 import dev.huck.raft.core.group.placement.DirectoryClient;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.jvm.HeapMonitor;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.connection.SharedConnectionContext;
+import dev.huck.raft.core.server.machine.ShardingHooks;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -115,7 +116,7 @@ public final class MemoryAgent {
     /** Starts to measure new replicas, and returns those that share memory. */
     private List<Replica> follow(List<Replica> running) {
         List<Replica> sharing = running.stream()
-                .filter(replica -> replica.context().machine().sharding() instanceof MemorySharing)
+                .filter(replica -> ShardingHooks.memorySharing(replica.context().machine()) != null)
                 .toList();
         Map<Long, ReplicaMemory> next = new HashMap<>();
         List<ReplicaMemory> nextShards = new ArrayList<>();

@@ -1,15 +1,16 @@
 package dev.huck.raft.core.group.memory;
 
 import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.MemorySharing;
+import dev.huck.raft.api.MemorySharing.Grant;
+import dev.huck.raft.api.MemorySharing.Usage;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.internal.MemorySharing;
-import dev.huck.raft.api.internal.MemorySharing.Grant;
-import dev.huck.raft.api.internal.MemorySharing.Usage;
 import dev.huck.raft.core.group.placement.BackgroundStep;
 import dev.huck.raft.core.group.placement.DirectoryClient;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.connection.LocalClient;
 import dev.huck.raft.core.server.connection.SharedConnectionContext;
+import dev.huck.raft.core.server.machine.ShardingHooks;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -81,7 +82,8 @@ final class ReplicaMemory {
 
     /** State machine thread only. */
     private void measure() {
-        if (runner.outOfServiceError() == null && context.machine().sharding() instanceof MemorySharing sharing) {
+        MemorySharing sharing = ShardingHooks.memorySharing(context.machine());
+        if (runner.outOfServiceError() == null && sharing != null) {
             Usage now = sharing.memoryUsage();
             usage = now;
             if (isSignificant(now)) {
@@ -142,9 +144,8 @@ final class ReplicaMemory {
 
     /** Writes or revokes a node's grant, unless another write is in progress or the group lacks the command. */
     void write(String node, @Nullable Grant grant) {
-        if (!step.isIdle()
-                || !(context.machine().sharding() instanceof MemorySharing sharing)
-                || runner.startup().versionInUse() < sharing.firstGrantVersion()) {
+        MemorySharing sharing = ShardingHooks.memorySharing(context.machine());
+        if (!step.isIdle() || sharing == null || runner.startup().versionInUse() < sharing.firstGrantVersion()) {
             return;
         }
         sentReservation = Math.max(sentReservation, grant == null ? 0 : grant.reserved());

@@ -3,7 +3,6 @@ package dev.huck.raft.core.group.routing;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.internal.ResendableBlocking;
 import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.engine.reply.RecordedOutput;
@@ -16,6 +15,7 @@ import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.model.group.ShardTable;
 import dev.huck.raft.core.server.connection.GroupChannel;
 import dev.huck.raft.core.server.connection.ResolvedCommand;
+import dev.huck.raft.core.server.machine.ShardingHooks;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.HashSet;
@@ -533,7 +533,7 @@ public final class GroupRoute {
             Command command = request.command();
             return command == null || !mayBeBlocked
                     ? request.sentAt(now)
-                    : request.replacedBy(ResendableBlocking.resent(prototype(), command, now - blockedSince))
+                    : request.replacedBy(ShardingHooks.afterWaiting(prototype(), command, now - blockedSince))
                             .sentAt(now);
         }
 

@@ -6,8 +6,8 @@ import dev.huck.raft.api.CommandTips;
 import dev.huck.raft.api.CommandTips.ResponsePolicy;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.Sharding;
 import dev.huck.raft.api.internal.HashSlot;
-import dev.huck.raft.api.internal.ShardedStatus;
 import dev.huck.raft.core.engine.reply.RecordedOutput;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
 import dev.huck.raft.core.group.routing.GroupRoute;
@@ -104,14 +104,14 @@ record MultiShardCommand(ShardRoutes routes, RoutedCommand request, Command comm
     }
 
     /** Asks every group, and lets the state machine combine their replies. */
-    void readStatus(ShardedStatus status) {
+    void readStatus(Sharding sharding) {
         routes.gather(request, routes.withHome(routes.all()), part -> command, replies -> {
             List<Result> results = replies.stream().map(RecordedOutput::decode).toList();
             if (!(results.get(0) instanceof Result.Array own)) {
                 request.answer(replies.get(0));
                 return;
             }
-            Map<String, Result> fields = status.mergeStatus(own, results.subList(1, results.size()));
+            Map<String, Result> fields = sharding.mergeStatus(own, results.subList(1, results.size()));
             request.answer(reply -> {
                 reply.map(fields.size());
                 fields.forEach((name, value) -> {

@@ -1,14 +1,15 @@
 package dev.huck.raft.core.group.shard;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.internal.ShardedScripts;
-import dev.huck.raft.api.internal.ShardedScripts.CachedScript;
+import dev.huck.raft.api.Sharding;
+import dev.huck.raft.api.Sharding.CachedScript;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
 import dev.huck.raft.core.group.routing.RoutedCommand;
 import dev.huck.raft.core.server.connection.GroupChannel;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -26,27 +27,30 @@ final class ScriptSupplier {
     }
 
     /** Returns the scripts that a command names, and lets the node remember a script that the command contains. */
-    List<CachedScript> scriptsOf(Command command) {
+    List<? extends CachedScript> scriptsOf(Command command) {
         GroupChannel home = routes.context.home();
-        return home.machine().sharding() instanceof ShardedScripts scripts
-                ? scripts.scriptsOf(command, home.runner().startup().versionInUse())
-                : List.of();
+        return sharding().scriptsOf(command, home.runner().startup().versionInUse());
     }
 
-    void supply(Collection<CachedScript> named, int shard, RoutedCommand request) {
-        if (named.isEmpty() || !(routes.context.home().machine().sharding() instanceof ShardedScripts scripts)) {
+    void supply(Collection<? extends CachedScript> named, int shard, RoutedCommand request) {
+        if (named.isEmpty()) {
             return;
         }
         for (CachedScript script : named) {
             if (script.isDue(shard, request.since()) && inFlight.add(new Delivery(script, shard))) {
-                routes.send(routes.route(shard), request.asOwner().part(scripts.cacheWrite(script), reply -> {
-                    routes.context.output().consume(reply);
-                    inFlight.remove(new Delivery(script, shard));
-                    if (ReplyCodec.errorOf(reply.output().bytes()) == null) {
-                        script.confirm(shard, request.since());
-                    }
-                }));
+                routes.send(
+                        routes.route(shard), request.asOwner().part(sharding().cacheWrite(script), reply -> {
+                            routes.context.output().consume(reply);
+                            inFlight.remove(new Delivery(script, shard));
+                            if (ReplyCodec.errorOf(reply.output().bytes()) == null) {
+                                script.confirm(shard, request.since());
+                            }
+                        }));
             }
         }
+    }
+
+    private Sharding sharding() {
+        return Objects.requireNonNull(routes.context.home().machine().sharding());
     }
 }

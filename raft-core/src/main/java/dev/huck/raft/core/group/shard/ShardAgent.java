@@ -5,7 +5,6 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Sharding;
-import dev.huck.raft.api.internal.IncrementalSharding;
 import dev.huck.raft.core.group.placement.BackgroundStep;
 import dev.huck.raft.core.group.placement.DirectoryClient;
 import dev.huck.raft.core.model.group.DirectoryCommands;
@@ -99,9 +98,7 @@ public final class ShardAgent {
         }
         boolean isBehind =
                 current.shards().synced().get(shard) < current.shards().version();
-        int first = home.context().machine().sharding() instanceof IncrementalSharding incremental
-                ? incremental.firstUpdateVersion()
-                : Integer.MAX_VALUE;
+        int first = firstUpdateVersion();
         if (replica.runner().startup().versionInUse() >= first) {
             // Each leader compares the states once, because a copy that an earlier release has written may differ.
             if (isBehind || comparedInTerm != term) {
@@ -118,15 +115,20 @@ public final class ShardAgent {
         }
     }
 
+    private int firstUpdateVersion() {
+        Sharding sharding = home.context().machine().sharding();
+        return sharding == null ? Integer.MAX_VALUE : sharding.firstUpdateVersion();
+    }
+
     /** Sends the shard the next of the parts that it lacks. */
     private CompletionStage<Long> update(GroupRecord group, int shard, long term, boolean isBehind) {
         CompletionStage<Written> sent = readParts()
-                .thenCompose(present -> write(term, (sharding, shards) -> {
-                    IncrementalSharding incremental = (IncrementalSharding) sharding;
-                    return !isBehind && incremental.sharedParts().equals(present)
-                            ? null
-                            : incremental.sharedStateUpdate(shard, shards.count(), present);
-                }));
+                .thenCompose(present -> write(
+                        term,
+                        (sharding, shards) ->
+                                !isBehind && sharding.sharedParts().equals(present)
+                                        ? null
+                                        : sharding.sharedStateUpdate(shard, shards.count(), present)));
         return directory.onThread(sent).thenCompose(written -> {
             boolean isComplete = written.reply() == null || written.reply().asLong() == 1;
             comparedInTerm = isComplete ? term : 0;
@@ -142,11 +144,10 @@ public final class ShardAgent {
                 .readBarrier()
                 .passWithin(directory.settings().electionMaxNanos())
                 .thenCompose(passed -> {
-                    replica.runner()
-                            .execute(() -> parts.complete(
-                                    replica.context().machine().sharding() instanceof IncrementalSharding incremental
-                                            ? incremental.sharedParts()
-                                            : Set.of()));
+                    replica.runner().execute(() -> {
+                        Sharding sharding = replica.context().machine().sharding();
+                        parts.complete(sharding == null ? Set.of() : sharding.sharedParts());
+                    });
                     return parts;
                 });
     }

@@ -10,12 +10,8 @@ import dev.huck.raft.api.CommandTips.TransactionRole;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Sharding;
+import dev.huck.raft.api.Sharding.CachedScript;
 import dev.huck.raft.api.internal.HashSlot;
-import dev.huck.raft.api.internal.MemorySharing;
-import dev.huck.raft.api.internal.ResendableBlocking;
-import dev.huck.raft.api.internal.ShardedScripts;
-import dev.huck.raft.api.internal.ShardedScripts.CachedScript;
-import dev.huck.raft.api.internal.ShardedStatus;
 import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.engine.reply.RecordedOutput;
@@ -145,8 +141,8 @@ public final class ShardRouter {
             home.calls().monitor(resolved, 0);
             int shard = routes.shardOf(slot);
             scripts.supply(scripts.scriptsOf(command), shard, request);
-            if (spec.flags().contains("blocking") && sharding() instanceof ResendableBlocking blocking) {
-                sendBlocking(routes.route(shard), request, command, blocking);
+            if (spec.flags().contains("blocking")) {
+                sendBlocking(routes.route(shard), request, command);
             } else {
                 routes.send(routes.route(shard), request);
             }
@@ -154,8 +150,8 @@ public final class ShardRouter {
     }
 
     /** Resolves a position such as the {@code $} of {@code XREAD} first, so that a resent command misses no entry. */
-    private void sendBlocking(GroupRoute route, RoutedCommand request, Command command, ResendableBlocking blocking) {
-        Command query = blocking.positionQuery(command);
+    private void sendBlocking(GroupRoute route, RoutedCommand request, Command command) {
+        Command query = sharding().positionQuery(command);
         if (query == null) {
             routes.send(route, request);
             return;
@@ -167,7 +163,7 @@ public final class ShardRouter {
                 request.onAnswer().accept(reply);
             } else {
                 context.output().consume(reply);
-                routes.send(route, request.replacedBy(blocking.withPositions(command, positions)));
+                routes.send(route, request.replacedBy(sharding().withPositions(command, positions)));
             }
             routes.gate.open();
         }));
@@ -178,8 +174,8 @@ public final class ShardRouter {
         CommandTips tips = tipsOf(spec, command);
         if (tips.request() == RequestPolicy.ALL_GROUPS) {
             new MultiShardCommand(routes, request, command, false).sendToAllGroups();
-        } else if (sharding() instanceof ShardedStatus status && status.isStatus(command)) {
-            new MultiShardCommand(routes, request, command, false).readStatus(status);
+        } else if (sharding().isStatus(command)) {
+            new MultiShardCommand(routes, request, command, false).readStatus(sharding());
         } else if (sharding().isShared(command)) {
             changeSharedState(request, command);
         } else if (tips.transaction() == TransactionRole.BEGIN) {
@@ -210,7 +206,7 @@ public final class ShardRouter {
             return;
         }
         List<Integer> shards = isCovering || routes.isShardPort() ? routes.covered() : routes.all();
-        List<CachedScript> named = scripts.scriptsOf(command);
+        List<? extends CachedScript> named = scripts.scriptsOf(command);
         shards.forEach(shard -> scripts.supply(named, shard, request));
         new MultiShardCommand(routes, request, command, isWrite).send(routes.routes(shards), tips.response());
     }
@@ -386,9 +382,7 @@ public final class ShardRouter {
             context.locator()
                     .awaitSharedState()
                     .whenComplete((synced, failure) -> routes.gate.open(() -> {
-                        Result repeated = node != null && sharding() instanceof ShardedScripts shared
-                                ? shared.replyOfMaster(command, error, node.shard())
-                                : null;
+                        Result repeated = node != null ? sharding().replyOfMaster(command, error, node.shard()) : null;
                         if (repeated == null && (error != null || failure == null)) {
                             request.onAnswer().accept(reply);
                             return;
@@ -408,7 +402,7 @@ public final class ShardRouter {
     private void info(RoutedCommand request, Command command) {
         List<Integer> covered = ShardedInfo.needsShards(command) ? routes.covered() : List.of();
         List<GroupRoute> groups = routes.withHome(covered);
-        boolean hasMemoryLimit = sharding() instanceof MemorySharing
+        boolean hasMemoryLimit = sharding().memorySharing() != null
                 && !home.machine().settings().getOrDefault("maxmemory", "0").equals("0");
         routes.gather(request, groups, part -> command, replies -> {
             Result own = replies.get(0).decode();

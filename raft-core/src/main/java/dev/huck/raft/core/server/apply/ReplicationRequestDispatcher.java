@@ -7,7 +7,6 @@ import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Redirect;
 import dev.huck.raft.api.internal.HashSlot;
-import dev.huck.raft.api.internal.ResendableBlocking;
 import dev.huck.raft.core.engine.ReplicationErrors;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.model.coverage.CoverageMark;
@@ -21,6 +20,7 @@ import dev.huck.raft.core.server.blocking.BlockedClients;
 import dev.huck.raft.core.server.forwarding.ForwardedWriteTracker;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.ReplicatedTimeTickScheduler;
+import dev.huck.raft.core.server.machine.ShardingHooks;
 import dev.huck.raft.core.server.queue.ForwardingState;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationState;
@@ -181,7 +181,7 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
                 operation.blocking().resubmit();
                 Command command = operation.command();
                 if (command != null) {
-                    operation.replaceCommand(ResendableBlocking.resent(
+                    operation.replaceCommand(ShardingHooks.afterWaiting(
                             state.machine(), command, operation.blocking().takeWaitedNanos(now)));
                 }
                 // The command may have been blocked for hours, which must not count as waiting for a leader.

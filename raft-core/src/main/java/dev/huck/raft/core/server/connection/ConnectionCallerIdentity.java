@@ -4,7 +4,6 @@ import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.internal.ShardPortClient;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
 import dev.huck.raft.core.platform.logging.AuditLog.Actor;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The state machine's view of a client, as of the command that is being routed. Connection's thread only, unless stated
  * otherwise.
  */
-public final class ConnectionCallerIdentity implements Caller, ShardPortClient {
+public final class ConnectionCallerIdentity implements Caller {
     private final ClientConnection connection;
     private final ReplyQueue replies;
     private final StateMachineRunner runner;
@@ -182,7 +181,7 @@ public final class ConnectionCallerIdentity implements Caller, ShardPortClient {
 
     @Override
     public boolean isAtShardPort() {
-        return connection instanceof ShardPortClient client && client.isAtShardPort();
+        return connection instanceof ShardPortConnection client && client.isAtShardPort();
     }
 
     @Override
