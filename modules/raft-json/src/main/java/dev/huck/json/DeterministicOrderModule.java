@@ -89,14 +89,19 @@ final class DeterministicOrderModule extends SimpleModule {
 
         @Override
         public void serialize(Object value, JsonGenerator out, SerializerProvider provider) throws IOException {
-            serializer.serialize(DeterministicIterationOrder.sorted(out.getCodec(), provider, value), out, provider);
+            serializer.serialize(sorted(value, out, provider), out, provider);
         }
 
         @Override
         public void serializeWithType(Object value, JsonGenerator out, SerializerProvider provider, TypeSerializer type)
                 throws IOException {
-            serializer.serializeWithType(
-                    DeterministicIterationOrder.sorted(out.getCodec(), provider, value), out, provider, type);
+            serializer.serializeWithType(sorted(value, out, provider), out, provider, type);
+        }
+
+        private static Object sorted(Object value, JsonGenerator out, SerializerProvider provider) throws IOException {
+            return out instanceof HashingGenerator hashing && !hashing.isSorting()
+                    ? value
+                    : DeterministicIterationOrder.sorted(out.getCodec(), provider, value);
         }
     }
 }

@@ -1,9 +1,11 @@
 package dev.huck.json;
 
 import dev.huck.raft.api.CommitPoint;
+import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.StateChecksum;
 import java.io.ByteArrayInputStream;
 import java.io.DataInput;
 import java.io.DataInputStream;
@@ -81,6 +83,27 @@ final class DiskServiceMachine extends ServiceMachine implements DiskState {
     @Override
     public Snapshot snapshot() {
         return TimerStorage.addTo(store.snapshot(), timers.queue());
+    }
+
+    @Override
+    public Optional<ComparableState> comparableState() {
+        ComparableState pending = JsonChecksum.capture(timers::addTo);
+        if (!(store instanceof ComparableStore comparable)) {
+            return Optional.of(pending);
+        }
+        ComparableState data = comparable.comparableState();
+        return Optional.of(new ComparableState() {
+            @Override
+            public void addTo(StateChecksum checksum) throws IOException {
+                data.addTo(checksum);
+                pending.addTo(checksum);
+            }
+
+            @Override
+            public void discard() {
+                data.discard();
+            }
+        });
     }
 
     @Override

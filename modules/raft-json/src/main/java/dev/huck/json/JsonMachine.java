@@ -4,14 +4,17 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.StateChecksum;
 import dev.huck.raft.api.WriteContext;
 import java.io.DataInput;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Optional;
 
 /** A state machine that consists of a plain state object, which is snapshotted as JSON, and a command table. */
 final class JsonMachine implements Machine {
@@ -70,6 +73,15 @@ final class JsonMachine implements Machine {
             out.writeInt(json.length);
             out.write(json);
         });
+    }
+
+    @Override
+    public Optional<ComparableState> comparableState() {
+        return Optional.of(JsonChecksum.capture(checksum -> addTo(checksum, Integer.MAX_VALUE)));
+    }
+
+    void addTo(StateChecksum checksum, int version) throws IOException {
+        codec.addTo(checksum, version);
     }
 
     @Override

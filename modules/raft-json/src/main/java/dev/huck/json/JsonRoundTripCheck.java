@@ -38,12 +38,18 @@ final class JsonRoundTripCheck {
 
     /** Returns the serialized fields of a class, by name. */
     static Map<String, AnnotatedMember> fields(JsonMapper json, JavaType type) {
+        Map<String, AnnotatedMember> fields = declaredFields(json, type);
+        fields.values().forEach(field -> field.fixAccess(true));
+        return fields;
+    }
+
+    /** Like {@link #fields}, but the fields may be inaccessible. */
+    static Map<String, AnnotatedMember> declaredFields(JsonMapper json, JavaType type) {
         Map<String, AnnotatedMember> fields = new LinkedHashMap<>();
         for (BeanPropertyDefinition property :
                 json.getSerializationConfig().introspect(type).findProperties()) {
             AnnotatedMember field = property.getField();
             if (field != null) {
-                field.fixAccess(true);
                 fields.put(property.getName(), field);
             }
         }

@@ -1,9 +1,11 @@
 package dev.huck.json;
 
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.Snapshot;
 import java.io.DataInput;
 import java.io.IOException;
+import java.util.Optional;
 
 /** A typed service whose implementation is saved as JSON. */
 final class JsonServiceMachine extends ServiceMachine {
@@ -17,6 +19,14 @@ final class JsonServiceMachine extends ServiceMachine {
     @Override
     public Snapshot snapshot() {
         return TimerStorage.addTo(snapshots.snapshot(), timers.queue());
+    }
+
+    @Override
+    public Optional<ComparableState> comparableState() {
+        return Optional.of(JsonChecksum.capture(checksum -> {
+            snapshots.addTo(checksum, Integer.MAX_VALUE);
+            timers.addTo(checksum);
+        }));
     }
 
     @Override

@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import dev.huck.raft.api.StateChecksum;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Map;
@@ -54,6 +55,7 @@ final class JsonStateCodec {
     private static final TypeReference<Map<String, RestoreHint>> HINTS = new TypeReference<>() {};
 
     private final Object state;
+    private final JsonChecksum checksum;
     private JsonRestoreCollectionPreserver initialCollections;
 
     /**
@@ -63,6 +65,7 @@ final class JsonStateCodec {
      */
     JsonStateCodec(Object state) throws IOException {
         this.state = state;
+        checksum = new JsonChecksum(JSON, state);
         try {
             JsonRoundTripCheck.checkTypes(JSON, state);
         } catch (IllegalArgumentException e) {
@@ -94,6 +97,15 @@ final class JsonStateCodec {
         bytes.write('\n');
         JSON.writeValue(bytes, hints);
         return bytes.toByteArray();
+    }
+
+    /** Adds the state to a checksum, without the fields that a later version than {@code version} adds. */
+    void addTo(StateChecksum parts, int version) throws IOException {
+        try {
+            checksum.addTo(parts, version);
+        } catch (JsonMappingException e) {
+            throw StateErrors.unwritable(state, e);
+        }
     }
 
     void restore(byte[] json) throws IOException {

@@ -6,6 +6,7 @@ import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.internal.RewordedException;
+import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
 import java.util.Arrays;
@@ -134,6 +135,15 @@ final class MethodParameters {
 
     private static Object[] argumentsOf(Command command) {
         return IntStream.range(0, command.count()).mapToObj(command::bytes).toArray();
+    }
+
+    /** Returns a hash of a timer's arguments that is the same in every program that can run the timer. */
+    long hash(Command command) throws IOException {
+        long hash = 0;
+        for (int i = 0; i < command.count(); i++) {
+            hash = Hashes.of(hash, codecs[i].hash(command, i));
+        }
+        return hash;
     }
 
     /** Reads the arguments of a read, or of a timer. The error names the parameter. */

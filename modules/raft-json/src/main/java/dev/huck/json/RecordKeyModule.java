@@ -67,6 +67,10 @@ final class RecordKeyModule extends SimpleModule {
             return new JsonSerializer<>() {
                 @Override
                 public void serialize(Object key, JsonGenerator out, SerializerProvider provider) throws IOException {
+                    if (out instanceof HashingGenerator hashing) {
+                        hashing.writeRecordKey(key, provider);
+                        return;
+                    }
                     boolean keepsText = fromString != null && key.equals(parseText(key.toString()));
                     out.writeFieldName(
                             keepsText ? key.toString() : json.writerFor(type).writeValueAsString(key));

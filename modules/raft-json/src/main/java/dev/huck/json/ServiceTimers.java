@@ -4,6 +4,7 @@ import dev.huck.json.TimerQueue.Timer;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.StateChecksum;
 import dev.huck.raft.api.TimerOutcomes;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
@@ -15,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,6 +93,18 @@ final class ServiceTimers {
 
     boolean cancel(long id) {
         return queue.remove(id);
+    }
+
+    /** Adds the pending timers to a checksum. The part's name is not that of any field. */
+    void addTo(StateChecksum checksum) throws IOException {
+        StateChecksum.Part part = checksum.part("pending timers");
+        part.add(Hashes.of(queue.lastId(), queue.singleTimerTicks()));
+        for (Iterator<Timer> each = queue.stream().iterator(); each.hasNext(); ) {
+            Timer timer = each.next();
+            ServiceMethod method = Objects.requireNonNull(service.find(timer.command()));
+            long call = Hashes.of(Hashes.of(method.name()), method.parameters().hash(timer.command()));
+            part.add(Hashes.of(Hashes.of(timer.id(), timer.due()), call));
+        }
     }
 
     long nextTick() {

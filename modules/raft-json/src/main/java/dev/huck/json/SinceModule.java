@@ -100,15 +100,19 @@ final class SinceModule extends SimpleModule {
         private static final long serialVersionUID = 1;
 
         private final transient Field field;
+        private final int since;
 
         UsedFieldWriter(BeanPropertyWriter writer, Field field) {
             super(writer);
             this.field = field;
+            since = since(field);
         }
 
         @Override
         public void serializeAsField(Object bean, JsonGenerator out, SerializerProvider provider) throws Exception {
-            if (!isUnused(field, get(bean))) {
+            if (out instanceof HashingGenerator hashing && hashing.serviceVersion() != HashingGenerator.USED_FIELDS
+                    ? since <= hashing.serviceVersion()
+                    : !isUnused(field, get(bean))) {
                 super.serializeAsField(bean, out, provider);
             }
         }

@@ -61,6 +61,7 @@ final class ValueCodec {
     private final boolean hasSealedParts;
     private final ObjectReader argumentReader;
     private final ObjectReader resultReader;
+    private final StatePath hashedPaths;
     private final AtomicBoolean hasWarnedOfSurrogate = new AtomicBoolean();
 
     /** Creates a codec, or throws {@link IllegalArgumentException} if the type can't be sent. */
@@ -70,6 +71,7 @@ final class ValueCodec {
         hasRenamedParts = ServiceTypes.contains(type, ServiceTypes::hasRenamedPart);
         hasSealedParts = ServiceTypes.contains(type, SealedInterfaces::isSealed);
         form = form(type);
+        hashedPaths = new StatePath(JSON, type);
         argumentReader = JSON.readerFor(type);
         // A client may be older than the nodes.
         resultReader = argumentReader.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
@@ -250,6 +252,17 @@ final class ValueCodec {
         return form == Form.TEXT
                 ? TextNode.valueOf(command.string(position))
                 : ExactJsonTree.read(command.bytes(position), ArgumentLimits.MAX_DEPTH);
+    }
+
+    /** Hashes a valid argument. JSON is decoded first, because its text depends on the order of the components. */
+    long hash(Command command, int position) throws IOException {
+        if (form != Form.JSON) {
+            byte[] bytes = command.bytes(position);
+            return Hashes.of(bytes, 0, bytes.length);
+        }
+        HashingGenerator out = new HashingGenerator(JSON, hashedPaths, HashingGenerator.USED_FIELDS, false);
+        JSON.writeValue(out, fromArgument(command, position));
+        return out.total();
     }
 
     /** Whether a valid argument uses what a version after the given one has added. */
