@@ -65,6 +65,7 @@ import dev.huck.example.clone.command.zset.SortedSetRangeCommands;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
+import dev.huck.example.clone.store.KeyspaceChecksum;
 import dev.huck.example.clone.store.KeyspaceSnapshotFormat;
 import dev.huck.example.clone.store.ReadyKeys;
 import dev.huck.example.clone.store.ReplicatedSettings;
@@ -73,6 +74,7 @@ import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.KeyListener;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Metric;
@@ -273,6 +275,19 @@ public final class CloneMachine implements Machine, UnescapedErrors {
         redelivery.restore(in);
         scanCursors.restore(in);
         replication.restore(in);
+    }
+
+    /** Captures the state as {@link #snapshot} does. */
+    @Override
+    public Optional<ComparableState> comparableState() {
+        return Optional.of(ComparableState.allOf(List.of(
+                KeyspaceChecksum.of(database.capture(), name -> name),
+                database.settings()::addTo,
+                scripts.capture()::addTo,
+                imports.comparableState(),
+                redelivery.capture()::addTo,
+                scanCursors.capture()::addTo,
+                replication.comparableState())));
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.StateChecksum;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -129,6 +131,7 @@ class ReleasedBuildComparisonTest {
         int version = machine.versions().newest();
         LogReplayer fromSnapshot = restore(snapshot, version);
         LogReplayer fromLog = new LogReplayer(machine, version);
+        assertEquals(checksum(machine), checksum(restored(snapshot)));
         assertArrayEquals(snapshot, fromLog.snapshot());
         List<LogEntry> log = log(random, version);
         for (LogEntry entry : log.stream().filter(LogEntry::isLogged).toList()) {
@@ -145,10 +148,18 @@ class ReleasedBuildComparisonTest {
         assertArrayEquals(fromLog.snapshot(), fromSnapshot.snapshot());
     }
 
+    private static Map<String, Long> checksum(Machine machine) {
+        return StateChecksum.of(machine.comparableState().orElseThrow()).values();
+    }
+
     private static LogReplayer restore(byte[] snapshot, int version) throws IOException {
+        return new LogReplayer(restored(snapshot), version);
+    }
+
+    private static Machine restored(byte[] snapshot) throws IOException {
         Machine restored = new CloneMachine();
         restored.restore(new DataInputStream(new ByteArrayInputStream(snapshot)));
-        return new LogReplayer(restored, version);
+        return restored;
     }
 
     /**

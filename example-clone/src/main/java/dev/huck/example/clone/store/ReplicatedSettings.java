@@ -2,6 +2,7 @@ package dev.huck.example.clone.store;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.StateChecksum;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
@@ -140,6 +141,12 @@ public record ReplicatedSettings(
             stored.put(SCRIPT_FLUSHES, Long.toString(scriptFlushes));
         }
         return stored;
+    }
+
+    /** Adds the settings that a snapshot has, so a release with a new setting agrees while that is at its default. */
+    public void addTo(StateChecksum checksum) {
+        StateChecksum.Part part = checksum.part("settings");
+        stored().forEach((name, value) -> part.add(name + "=" + value));
     }
 
     /** Returns a word that changes with {@code maxmemory} and its policy. */

@@ -193,7 +193,16 @@ public final class StoredValue {
         return bytes[offset] < 0 ? ByteBuffer.wrap(bytes).getLong(offset + 1) : ExpiryIndex.NONE;
     }
 
-    private static int start(byte first) {
+    /** Returns the {@link #collection()} of an encoded value without copying its content. */
+    static long collection(byte[] bytes, int offset) {
+        int content = offset + start(bytes[offset]);
+        return kind(bytes[offset]) != DataType.STRING && bytes[content] == 0
+                ? ByteBuffer.wrap(bytes).getLong(content)
+                : NO_COLLECTION;
+    }
+
+    /** Returns where the content of an encoded value starts, given its first byte. */
+    static int start(byte first) {
         return first < 0 ? 1 + Long.BYTES : 1;
     }
 }

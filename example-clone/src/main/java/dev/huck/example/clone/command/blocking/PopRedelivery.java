@@ -7,6 +7,7 @@ import dev.huck.example.clone.store.Database;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.StateChecksum;
 import dev.huck.raft.api.WriteContext;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -141,6 +143,19 @@ public final class PopRedelivery {
 
         public boolean isEmpty() {
             return pops.isEmpty();
+        }
+
+        public void addTo(StateChecksum checksum) {
+            StateChecksum.Part part = checksum.part("unconfirmed pops");
+            for (UnconfirmedPop pop : pops) {
+                CRC32C arguments = new CRC32C();
+                for (Command command : pop.pushBacks) {
+                    for (int i = 0; i < command.count(); i++) {
+                        arguments.update(command.buffer(i));
+                    }
+                }
+                part.add(pop.nanos + " " + pop.database + " " + arguments.getValue());
+            }
         }
 
         /** Writes a section of a snapshot. An empty section is omitted unless a later section follows. */

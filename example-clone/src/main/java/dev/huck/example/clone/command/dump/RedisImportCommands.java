@@ -14,6 +14,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Snapshot;
@@ -21,6 +22,7 @@ import dev.huck.raft.api.WriteContext;
 import java.io.DataInput;
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
@@ -421,6 +423,10 @@ public final class RedisImportCommands {
     /** Captures the {@link StandbyCopy}, for {@link RedisImportProgress#write}; null if there is nothing to write. */
     public @Nullable Snapshot captureCopy() {
         return copy.capture();
+    }
+
+    public ComparableState comparableState() {
+        return ComparableState.allOf(List.of(progress::addTo, copy.comparableState()));
     }
 
     public void restore(DataInput in) throws IOException {

@@ -1,11 +1,14 @@
 package dev.huck.example.clone.command.dump;
 
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.StateChecksum;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -110,6 +113,23 @@ public record RedisImportProgress(String run, long step, String note, String fai
             out.writeInt(received());
             out.write(joined());
         }
+    }
+
+    /** Only the fact of a failure is compared, because releases word it differently. */
+    void addTo(StateChecksum checksum) throws IOException {
+        checksum.part("import").addBytesOf(out -> {
+            out.writeUTF(run);
+            out.writeLong(step);
+            out.writeUTF(note);
+            out.writeBoolean(failure.isEmpty());
+            Deque<byte[]> pieces = new ArrayDeque<>();
+            for (StepFragment piece = last; piece != null; piece = piece.before) {
+                pieces.push(piece.bytes);
+            }
+            for (byte[] piece : pieces) {
+                out.write(piece);
+            }
+        });
     }
 
     static RedisImportProgress read(DataInput in, StandbyCopy copy) throws IOException {

@@ -13,6 +13,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Snapshot;
@@ -214,6 +215,17 @@ public final class ReplicationCommands {
             findings.write(out);
             ofStream.writeTo(out);
         };
+    }
+
+    /** The findings of {@code SHARDCHECK} are only counted, because a release may word them differently. */
+    public ComparableState comparableState() {
+        CrossSlotCheck.State check = database.crossSlotCheck().capture();
+        return ComparableState.blocking(checksum -> {
+            checksum.part("replication stream").add(stream.describeReplicatedState());
+            checksum.part("fence").add(readOnly.movedTo());
+            checksum.part("shard check")
+                    .add(check.isOn() + " " + check.findings().size());
+        });
     }
 
     public void restore(DataInput in) throws IOException {

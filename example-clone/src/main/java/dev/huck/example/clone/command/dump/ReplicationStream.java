@@ -269,6 +269,15 @@ public final class ReplicationStream {
         return backlog == null && earlierIds.isEmpty() && backlogBytes == DEFAULT_BACKLOG_BYTES;
     }
 
+    /** Describes what all replicas agree on. That excludes the backlog's bytes, which a replica may drop. */
+    String describeReplicatedState() {
+        StringBuilder text = new StringBuilder(backlogBytes + " " + id + " " + offset());
+        earlierIds.forEach(
+                each -> text.append(' ').append(each.id()).append(' ').append(each.end()));
+        // Without a stream these two have no meaning, and a snapshot may lack them.
+        return backlog == null ? text.toString() : text + " " + term + " " + lastPingNanos;
+    }
+
     Snapshot capture() {
         long size = backlogBytes;
         String capturedId = id;

@@ -4,11 +4,13 @@ import dev.huck.example.clone.command.script.ScriptCommands;
 import dev.huck.example.clone.command.support.DiscardingReply;
 import dev.huck.example.clone.command.support.ReadOnlyMode;
 import dev.huck.example.clone.store.Database;
+import dev.huck.example.clone.store.KeyspaceChecksum;
 import dev.huck.example.clone.store.KeyspaceSnapshotFormat;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.ReadHandler;
 import dev.huck.raft.api.Snapshot;
@@ -17,6 +19,7 @@ import dev.huck.raft.api.WriteHandler;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +58,8 @@ public final class StandbyCopy {
     }
 
     private static final String REASON = "this cluster is loading a copy of its source, and has no whole one";
+
+    private static final String PART = "standby copy";
 
     /** A step's commands are in memory several times while they run, and short keys take more space in a tree. */
     private static final int STEP_COPIES = 4;
@@ -283,6 +288,20 @@ public final class StandbyCopy {
                 }
             }
         };
+    }
+
+    /** As in {@link RedisImportProgress#addTo}, the words of a failure are left out. */
+    ComparableState comparableState() {
+        List<Object> fields = List.of(state.title, droppedMillis, keptFailure.isEmpty(), source, warning);
+        ComparableState own = checksum -> checksum.part(PART).add(fields.toString());
+        if (!state.isHidden()) {
+            return own;
+        }
+        Snapshot libraries = scripts.captureHiddenLibraries();
+        return ComparableState.allOf(List.of(
+                own,
+                checksum -> checksum.part(PART).addBytesOf(libraries),
+                KeyspaceChecksum.of(captureHidden(), any -> PART)));
     }
 
     private Database.CapturedDatabases captureHidden() {

@@ -1,5 +1,6 @@
 package dev.huck.example.clone.command.key;
 
+import dev.huck.raft.api.StateChecksum;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.EOFException;
@@ -52,6 +53,10 @@ public final class RecentScanCursors {
 
     public boolean isEmpty() {
         return keys.isEmpty();
+    }
+
+    public void addTo(StateChecksum checksum) throws IOException {
+        checksum.part("scan cursors").addBytesOf(out -> write(out, true));
     }
 
     /** Writes the last section of a snapshot, oldest cursor first. Writes nothing if there are no cursors. */

@@ -20,6 +20,7 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.StateChecksum;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
 import dev.huck.raft.api.spi.ScriptEngine;
@@ -397,6 +398,13 @@ public final class ScriptCommands {
         /** Returns the source of each library. */
         public List<byte[]> libraries() {
             return stored.stream().map(each -> withFirstByte(each, '#')).toList();
+        }
+
+        /** Adds the scripts and libraries, without their order. */
+        public void addTo(StateChecksum checksum) {
+            cache.loaded().forEach(checksum.part("loaded scripts")::add);
+            cache.evaluated().forEach(checksum.part("scripts of EVAL")::add);
+            stored.forEach(checksum.part("functions")::add);
         }
 
         /**
