@@ -12,6 +12,7 @@ import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.LeaseAware;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Metric;
@@ -173,6 +174,12 @@ public final class Coordinator implements Machine, LeaseAware, RecreationAware, 
             String name = in.readUTF();
             feature(name).restore(in);
         }
+    }
+
+    @Override
+    public Optional<ComparableState> comparableState() {
+        return Optional.of(ComparableState.allOf(
+                features.stream().map(CoordinatorFeature::comparableState).toList()));
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.huck.coordination.feature;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.WriteContext;
 import java.io.DataInput;
@@ -59,6 +60,13 @@ public interface CoordinatorFeature {
      * @throws IOException if the section is invalid
      */
     void restore(DataInput in) throws IOException;
+
+    /**
+     * Captures the feature's state, so that the replicas can compare it.
+     *
+     * @return a state whose parts have other names than those of other features
+     */
+    ComparableState comparableState();
 
     /**
      * Called once in a cluster that was restored from a backup, or forced from one surviving node. The old cluster may

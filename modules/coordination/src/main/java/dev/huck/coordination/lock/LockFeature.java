@@ -6,6 +6,7 @@ import dev.huck.coordination.feature.SessionKeys;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.WriteContext;
 import java.io.DataInput;
@@ -87,6 +88,11 @@ public final class LockFeature implements CoordinatorFeature {
     @Override
     public void restore(DataInput in) throws IOException {
         LockSnapshotCodec.read(in, locks);
+    }
+
+    @Override
+    public ComparableState comparableState() {
+        return LockSnapshotCodec.comparableState(locks);
     }
 
     @Override

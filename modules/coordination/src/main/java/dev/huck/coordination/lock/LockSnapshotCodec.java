@@ -1,5 +1,6 @@
 package dev.huck.coordination.lock;
 
+import dev.huck.raft.api.ComparableState;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -33,6 +34,24 @@ final class LockSnapshotCodec {
         return bytes.toByteArray();
     }
 
+    /**
+     * Computes the checksum at once, which takes no longer than {@link #copy}. Deadlines count from the lease clock's present
+     * time, because nothing depends on where that clock began.
+     */
+    static ComparableState comparableState(LockState locks) {
+        long now = locks.clock.now();
+        return ComparableState.blocking(checksum -> {
+            checksum.part("sessions").addBytesOf(out -> writeSessions(locks, true, now, out));
+            checksum.part("locks").addBytesOf(out -> writePrimitives(locks, now, out));
+            checksum.part("last token").add(locks.lastToken);
+            checksum.part("grant hold").add(since(now, locks.hold.deadline()) + " " + locks.hold.longestTtl());
+        });
+    }
+
+    private static long since(long origin, long deadline) {
+        return deadline == LockClaim.NEVER ? deadline : deadline - origin;
+    }
+
     private static void write(LockState locks, DataOutput out) throws IOException {
         boolean hasHold = !locks.hold.isUnused();
         boolean hasOwners = hasHold
@@ -43,6 +62,12 @@ final class LockSnapshotCodec {
         }
         locks.clock.write(out);
         out.writeLong(locks.lastToken);
+        writeSessions(locks, hasOwners, 0, out);
+        writePrimitives(locks, 0, out);
+    }
+
+    private static void writeSessions(LockState locks, boolean hasOwners, long origin, DataOutput out)
+            throws IOException {
         out.writeInt(locks.sessions.all().size());
         for (LockSession session : locks.sessions.all()) {
             write(session.id, out);
@@ -53,17 +78,20 @@ final class LockSnapshotCodec {
                 SnapshotStrings.write(session.owner, out);
             }
             out.writeBoolean(session.isProbed);
-            out.writeLong(session.deadline);
+            out.writeLong(since(origin, session.deadline));
             session.finishedRequests.write(out);
         }
+    }
+
+    private static void writePrimitives(LockState locks, long origin, DataOutput out) throws IOException {
         out.writeInt(locks.primitives.size());
         for (SynchronizationPrimitive primitive : locks.primitives.values()) {
             SnapshotStrings.write(primitive.path, out);
             out.writeByte(primitive.kind.code);
             out.writeInt(primitive.capacity);
             out.writeLong(primitive.firstTokenOfRound);
-            writeAll(primitive.granted.values(), out);
-            writeAll(primitive.queue, out);
+            writeAll(primitive.granted.values(), origin, out);
+            writeAll(primitive.queue, origin, out);
         }
     }
 
@@ -72,7 +100,7 @@ final class LockSnapshotCodec {
         out.writeLong(id.getLeastSignificantBits());
     }
 
-    private static void writeAll(Collection<LockClaim> claims, DataOutput out) throws IOException {
+    private static void writeAll(Collection<LockClaim> claims, long origin, DataOutput out) throws IOException {
         out.writeInt(claims.size());
         for (LockClaim claim : claims) {
             write(claim.session.id, out);
@@ -82,7 +110,7 @@ final class LockSnapshotCodec {
             out.writeInt(claim.permits);
             SnapshotStrings.write(claim.value, out);
             out.writeLong(claim.token);
-            out.writeLong(claim.waitDeadline);
+            out.writeLong(since(origin, claim.waitDeadline));
             out.writeInt(claim.requests.size());
             for (long request : claim.requests) {
                 out.writeLong(request);

@@ -10,6 +10,7 @@ import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.WriteContext;
 import java.io.DataInput;
@@ -130,6 +131,11 @@ public final class TreeFeature implements CoordinatorFeature {
     @Override
     public void restore(DataInput in) throws IOException {
         TreeSnapshotCodec.read(in, tree);
+    }
+
+    @Override
+    public ComparableState comparableState() {
+        return TreeSnapshotCodec.comparableState(tree);
     }
 
     @Override

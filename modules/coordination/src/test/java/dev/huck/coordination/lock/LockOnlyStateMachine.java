@@ -4,12 +4,14 @@ import dev.huck.coordination.feature.SessionKeys;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.UnescapedErrors;
 import dev.huck.raft.api.WriteContext;
 import java.io.DataInput;
 import java.io.IOException;
+import java.util.Optional;
 
 /** A state machine with only the lock feature, which checks the lock invariants before each command. */
 final class LockOnlyStateMachine implements Machine, UnescapedErrors {
@@ -60,6 +62,11 @@ final class LockOnlyStateMachine implements Machine, UnescapedErrors {
     @Override
     public Snapshot snapshot() {
         return feature.snapshot();
+    }
+
+    @Override
+    public Optional<ComparableState> comparableState() {
+        return Optional.of(feature.comparableState());
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.UnescapedErrors;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -148,6 +150,11 @@ class RegistrationStormTest {
 
         RecordingCoordinator(Map<Long, Step> log) {
             this.log = log;
+        }
+
+        @Override
+        public Optional<ComparableState> comparableState() {
+            return coordinator.comparableState();
         }
 
         @Override

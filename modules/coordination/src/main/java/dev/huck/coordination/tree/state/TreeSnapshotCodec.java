@@ -1,6 +1,7 @@
 package dev.huck.coordination.tree.state;
 
 import dev.huck.coordination.tree.state.TreeState.Deadline;
+import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.Snapshot;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -45,10 +46,24 @@ public final class TreeSnapshotCodec {
         return out -> {
             int format = isIndexSaved || hasSessions(state, events) ? FORMAT : FIRST_FORMAT;
             out.writeInt(format);
-            write(state, events, out);
+            write(state, out);
+            write(events, out);
             if (format == FORMAT) {
                 evicted.write(out);
             }
+        };
+    }
+
+    /**
+     * Captures the same as a snapshot, without the {@link EvictedChangeIndex}. A node that has restored a snapshot of the
+     * first format knows less about evicted changes than the others.
+     */
+    public static ComparableState comparableState(TreeStore tree) {
+        TreeState state = tree.state();
+        List<TreeChangeEvent> events = List.copyOf(tree.history().events());
+        return checksum -> {
+            checksum.part("tree").addBytesOf(out -> write(state, out));
+            checksum.part("changes").addBytesOf(out -> write(events, out));
         };
     }
 
@@ -57,9 +72,12 @@ public final class TreeSnapshotCodec {
                 || events.stream().anyMatch(event -> hasSession(event.before()) || hasSession(event.after()));
     }
 
-    private static void write(TreeState state, List<TreeChangeEvent> events, DataOutput out) throws IOException {
+    private static void write(TreeState state, DataOutput out) throws IOException {
         out.writeLong(state.newest());
         write(state.root(), out);
+    }
+
+    private static void write(List<TreeChangeEvent> events, DataOutput out) throws IOException {
         out.writeInt(events.size());
         for (TreeChangeEvent event : events) {
             out.writeLong(event.id());
