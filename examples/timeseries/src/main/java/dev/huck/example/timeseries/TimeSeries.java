@@ -6,6 +6,7 @@ import static dev.huck.raft.api.Arity.atLeast;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** A state machine that stores measurements as series of points, each with a time and a value. */
@@ -194,6 +196,12 @@ public class TimeSeries implements Machine {
             Series.check(series.put(in.readUTF(), Series.read(in)) == null);
         }
         schedule();
+    }
+
+    /** Lets the replicas compare their states. Equal points give equal snapshots, however they are divided into blocks. */
+    @Override
+    public Optional<ComparableState> comparableState() {
+        return Optional.of(ComparableState.of(snapshot()));
     }
 
     @Override
