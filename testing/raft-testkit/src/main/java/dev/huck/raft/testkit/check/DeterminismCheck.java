@@ -1,5 +1,6 @@
 package dev.huck.raft.testkit.check;
 
+import dev.huck.raft.api.StateChecksum;
 import dev.huck.raft.api.internal.Texts;
 import dev.huck.raft.core.consensus.invariant.InvariantViolationReporter;
 import java.util.Arrays;
@@ -21,16 +22,22 @@ public final class DeterminismCheck {
     /** Reads run on one node only, so a read that changes the state makes the nodes differ. */
     public static final String READ_HINT = "; does a read change the state, or is a write not deterministic?";
 
+    private static final String CHECKSUM_HINT =
+            "; comparableState must leave out what may differ between correct replicas, and a snapshot must have the rest";
+
     private static final int MAX_SHOWN_CHARS = 120;
 
     private final InvariantViolationReporter report;
     private final Map<Long, FirstResult> results = new HashMap<>();
     private final Map<Long, FirstState> states = new HashMap<>();
+    private final Map<Long, FirstChecksum> checksums = new HashMap<>();
     private long last;
 
     private record FirstResult(String replica, String command, String result) {}
 
     private record FirstState(String replica, byte[] bytes) {}
+
+    private record FirstChecksum(String replica, StateChecksum checksum) {}
 
     public DeterminismCheck(InvariantViolationReporter report) {
         this.report = report;
@@ -102,6 +109,27 @@ public final class DeterminismCheck {
                             + StateDifference.describe(original, copy)
                             + "; does restore read all that the snapshot has written?");
         }
+    }
+
+    /** Like {@link #state}, for the checksum that real replicas compare. */
+    public void checksum(String replica, long position, StateChecksum checksum) {
+        FirstChecksum first = checksums.putIfAbsent(position, new FirstChecksum(replica, checksum));
+        if (first != null) {
+            requireEqual(position, first.replica + " and " + replica, first.checksum, checksum);
+        }
+    }
+
+    /** Compares a replica's checksum with the checksum of a copy that was restored from its snapshot. */
+    public void restored(String replica, long position, StateChecksum original, StateChecksum copy) {
+        requireEqual(position, replica + " and a copy restored from its snapshot", original, copy);
+    }
+
+    private void requireEqual(long position, String replicas, StateChecksum one, StateChecksum other) {
+        one.firstDifference(other)
+                .ifPresent(part -> report.violated(
+                        REPLICAS_AGREE,
+                        "after index " + (Math.abs(position) >> 16) + " the checksums of " + replicas + " differ in '"
+                                + part + "'" + CHECKSUM_HINT));
     }
 
     /**

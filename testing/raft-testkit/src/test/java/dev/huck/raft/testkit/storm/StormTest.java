@@ -12,6 +12,7 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Snapshot;
@@ -25,12 +26,14 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
@@ -243,6 +246,46 @@ class StormTest {
                 Storm.of(LossySnapshotMachine::new).commands(StormTest::words).seeds(20);
         StormFailure failure = assertThrows(StormFailure.class, storm::run);
         assertTrue(String.valueOf(failure.getMessage()).startsWith("replicas agree: "), failure::getMessage);
+    }
+
+    /** A state machine whose checksum includes a statistic that is not replicated. */
+    private static final class CountingMachine extends WordCountMachine {
+        private final boolean hasSnapshots;
+        private long commands;
+
+        CountingMachine(boolean hasSnapshots) {
+            this.hasSnapshots = hasSnapshots;
+        }
+
+        @Override
+        public void command(Applier applier, Command command) {
+            commands++;
+            super.command(applier, command);
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            return hasSnapshots ? super.snapshot() : Snapshot.disabled();
+        }
+
+        @Override
+        public Optional<ComparableState> comparableState() {
+            return Optional.of(ComparableState.blocking(checksum -> {
+                counts.keySet().forEach(checksum.part("words")::add);
+                checksum.part("statistics").add(commands);
+            }));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, a copy restored from its snapshot", "false, n\\d"})
+    void checksumThatWouldRaiseAFalseAlarmIsDetected(boolean hasSnapshots, String other) {
+        Storm storm = Storm.of(() -> new CountingMachine(hasSnapshots))
+                .commands(StormTest::words)
+                .seeds(20);
+        String message =
+                String.valueOf(assertThrows(StormFailure.class, storm::run).getMessage());
+        assertTrue(message.matches("(?s).* the checksums of n\\d and " + other + " differ in 'statistics'.*"), message);
     }
 
     /** A state machine that throws a {@code NullPointerException} at a chosen step of every command. */

@@ -5,6 +5,7 @@ import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.KeyListener;
 import dev.huck.raft.api.Machine;
@@ -16,6 +17,7 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Responder;
 import dev.huck.raft.api.Sharding;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.StateChecksum;
 import dev.huck.raft.api.UnescapedErrors;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
@@ -30,6 +32,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -140,11 +143,16 @@ public final class DeterminismCheckingMachine implements Machine, UnescapedError
     }
 
     private void compareState(long at) {
+        StateChecksum checksum = checksum(machine);
         byte @Nullable [] state = state(machine);
+        // A difference of the snapshots is reported first, because that report shows the differing values.
+        if (state != null) {
+            agreement.state(nodeName, at, state);
+        }
+        agreement.checksum(nodeName, at, checksum);
         if (state == null) {
             return;
         }
-        agreement.state(nodeName, at, state);
         Machine copy = fresh.get();
         try {
             copy.restore(new DataInputStream(new ByteArrayInputStream(state)));
@@ -155,6 +163,16 @@ public final class DeterminismCheckingMachine implements Machine, UnescapedError
         if (again != null) {
             agreement.restored(nodeName, at, state, again);
         }
+        agreement.restored(nodeName, at, checksum, checksum(copy));
+    }
+
+    private static StateChecksum checksum(Machine of) {
+        return of.comparableState().map(StateChecksum::of).orElseGet(StateChecksum::new);
+    }
+
+    @Override
+    public Optional<ComparableState> comparableState() {
+        return machine.comparableState();
     }
 
     private static byte @Nullable [] state(Machine of) {
