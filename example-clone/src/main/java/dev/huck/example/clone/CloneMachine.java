@@ -145,7 +145,7 @@ public final class CloneMachine implements Machine, UnescapedErrors {
         sharding = new CloneSharding(database, scripts, memory, imports);
         shardCheck = new ShardCheckCommands(database, sharding::isShared, ClientTransaction::firstWatchedKey);
         WriteGrowthLimiter growth = new WriteGrowthLimiter(database);
-        commands = table(readyKeys, growth);
+        commands = table(readyKeys, growth).withOwner(this);
         heapSize = new HeapSizeProposer(database, commands, heap, System::nanoTime);
         database.memoryGuard().setNeedsReservation(growth::isInShortWrite);
         memory.setCommandTable(commands);

@@ -62,7 +62,7 @@ public final class Coordinator implements Machine, LeaseAware, RecreationAware, 
                                 .help(
                                         "Ends all sessions, grants no locks until they would have expired, and continues with tokens and change numbers that were never used. Runs automatically after --restore and force-config, and in a namespace that is created again."));
         locks.acl().declare(table);
-        commands = table.build();
+        commands = table.build().withOwner(this);
         locks.acl().setCommandTable(commands);
     }
 

@@ -26,7 +26,7 @@ final class JsonMachine implements Machine {
 
     JsonMachine(Object state, CommandTable commands, TickSchedule ticks) {
         this.ticks = ticks;
-        this.commands = commands;
+        this.commands = commands.withOwner(this);
         if (state.getClass().getName().startsWith("java.")) {
             throw new HuckException.StartFailed(
                     "ERR the state must be a class of your own with fields, not "

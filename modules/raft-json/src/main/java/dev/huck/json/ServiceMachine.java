@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.lang.reflect.AnnotatedElement;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,7 @@ abstract class ServiceMachine implements Machine, SchemaAware, DroppedTickHandle
     private final Object implementation;
     private final CommandTable commands;
     private final VersionRange versions;
+    private final SchemaUse schemaUse;
     /** Null until it is needed, because a node creates several machines of which it asks only one. */
     private volatile @Nullable String schema;
 
@@ -34,11 +36,12 @@ abstract class ServiceMachine implements Machine, SchemaAware, DroppedTickHandle
         this.service = service;
         this.implementation = implementation;
         timers = new ServiceTimers(service);
+        schemaUse = SchemaUse.of(implementation.getClass());
         CommandTable.Builder table = CommandTable.builder();
         for (ServiceMethod method : service.methods()) {
             method.names().forEach(name -> declare(table, name, method));
         }
-        commands = table.build();
+        commands = table.build().withOwner(this);
         int newest = service.newestVersion();
         for (Class<?> each = implementation.getClass(); each != null; each = each.getSuperclass()) {
             newest = Stream.<AnnotatedElement>concat(
@@ -80,6 +83,7 @@ abstract class ServiceMachine implements Machine, SchemaAware, DroppedTickHandle
         if (method != null && applier.caller() != Caller.NONE) {
             route(method, applier, command);
         } else if (method != null && method.isWrite()) {
+            schemaUse.warnIfUnused();
             // Reading the arguments here, and not in the handler, makes the node stop if that fails.
             Object[] arguments = method.parameters().readLogged(command, versions.newest());
             applier.write((context, same, reply) -> write(method, arguments, context, same, reply), command);
@@ -99,7 +103,16 @@ abstract class ServiceMachine implements Machine, SchemaAware, DroppedTickHandle
     }
 
     @Override
+    public final <T> Optional<T> capability(Class<T> type) {
+        if (type == SchemaAware.class) {
+            schemaUse.onRequested();
+        }
+        return Machine.super.capability(type);
+    }
+
+    @Override
     public final String schema() {
+        schemaUse.onRequested();
         String known = schema;
         if (known == null) {
             known = ServiceSchema.of(service, implementation.getClass(), versions.newest())

@@ -131,8 +131,11 @@ final class ServiceTimers {
         }
     }
 
+    /** Returns each outcome only once, because a wrapper may have ticks that it does not pass on. */
     List<TimerOutcomes.Outcome> outcomesOfLastTick() {
-        return outcomes;
+        List<TimerOutcomes.Outcome> ofTick = List.copyOf(outcomes);
+        outcomes.clear();
+        return ofTick;
     }
 
     /** Returns the call's error; null if it has none. */

@@ -165,20 +165,21 @@ class StormMistakesTest {
     void coarseLocalClockIsFoundWithItsFieldAndItsCaller(String mistake) {
         assertFails(
                 stormWith(mistake),
-                "differ in notes[0].text: \"",
+                "differ in notes[",
+                "].text: \"",
                 "local clock",
                 "Pages.value(StormMistakesTest.java:");
     }
 
     @Test
     void orderOfEnumKeysIsFound() {
-        assertFails(stormWith("HashSet"), "differ in notes[0].text", "identity hashes");
+        assertFails(stormWith("HashSet"), "differ in notes[", "].text", "identity hashes");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"Set.of", "Map.of"})
     void orderOfImmutableCollectionsIsFound(String mistake) {
-        assertFails(stormWith(mistake), "differ in notes[0].text", "Set.of and Map.of");
+        assertFails(stormWith(mistake), "differ in notes[", "].text", "Set.of and Map.of");
     }
 
     @Test

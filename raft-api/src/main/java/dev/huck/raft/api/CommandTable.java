@@ -31,6 +31,7 @@ public final class CommandTable {
 
     private final CommandRegistry<TableEntry> rows;
     private final Map<String, CommandTips> tips;
+    private final @Nullable Machine owner;
 
     /**
      * A command's handler, with the methods to dispatch the command to an applier and to run it as part of another
@@ -165,8 +166,9 @@ public final class CommandTable {
         void run(Command command, Reply reply);
     }
 
-    private CommandTable(CommandRegistry<TableEntry> rows) {
+    private CommandTable(CommandRegistry<TableEntry> rows, @Nullable Machine owner) {
         this.rows = rows;
+        this.owner = owner;
         Map<String, CommandTips> declared = new LinkedHashMap<>();
         for (CommandSpec spec : rows.specs()) {
             if (spec.flags().stream().anyMatch(CommandTips::isTip)) {
@@ -235,6 +237,27 @@ public final class CommandTable {
      */
     public @Nullable CommandSpec spec(Command command) {
         return rows.spec(command);
+    }
+
+    /**
+     * Returns a table with the same commands that names its state machine, for {@link Machine#commands}. If a wrapper passes
+     * that table on, but is no {@link ForwardingMachine}, the node reports that the wrapper hides the machine's
+     * {@linkplain Machine#capability capabilities}. A state machine that others may wrap should therefore use this method.
+     *
+     * @param machine the state machine that returns the table
+     * @return the new table
+     */
+    public CommandTable withOwner(Machine machine) {
+        return new CommandTable(rows, machine);
+    }
+
+    /**
+     * The state machine that was passed to {@link #withOwner}.
+     *
+     * @return null if the table names none
+     */
+    public @Nullable Machine owner() {
+        return owner;
     }
 
     /**
@@ -481,7 +504,7 @@ public final class CommandTable {
          * @return the table
          */
         public CommandTable build() {
-            return new CommandTable(rows.build());
+            return new CommandTable(rows.build(), null);
         }
 
         private Builder add(CommandSpec spec, TableEntry row) {

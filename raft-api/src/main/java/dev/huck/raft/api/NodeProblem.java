@@ -30,6 +30,8 @@ public record NodeProblem(Kind kind, String node, String description) {
         CLOCK,
         /** Replicated time is ahead of the cluster's clocks, because they were set back. */
         TIME_AHEAD,
+        /** The node's program wraps a state machine without {@link ForwardingMachine}, and so hides its capabilities. */
+        WRAPPER,
         /** A node of a later version reports a kind that this version does not know. */
         OTHER;
 

@@ -8,6 +8,7 @@ import dev.huck.raft.api.Health;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.Metric;
+import dev.huck.raft.api.NodeProblem;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Role;
@@ -39,6 +40,7 @@ import dev.huck.raft.core.server.connection.SharedConnectionContext;
 import dev.huck.raft.core.server.machine.DiskStateKeeper;
 import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.core.server.machine.ReplicatedClientState;
+import dev.huck.raft.core.server.program.MachineWrappers;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +51,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Assembles the engine-independent part of a node: the state machine, the built-in commands and the client connections.
@@ -235,6 +238,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
         ServerWiring opened =
                 new ServerWiring(host, machines, snapshots, replicator, cluster, mail, commands, counters, group);
         commands.check(opened.context().machine());
+        MachineWrappers.describeLoss(opened.context().machine()).ifPresent(this::reportWrapper);
         wiring = opened;
         backups = openBackups(cluster, opened.runner());
         if (backups != null) {
@@ -244,6 +248,11 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
         StorageProblems.register(host, cluster, opened.runner(), this::checkBackups);
         boot.accept(opened.runner());
         return opened.runner();
+    }
+
+    private void reportWrapper(String loss) {
+        LoggerFactory.getLogger("dev.huck.raft").warn("the program {}", loss);
+        host.problems().add(NodeProblem.Kind.WRAPPER, self -> "The program of node " + self + " " + loss);
     }
 
     /** Opens the server for an engine that can send nothing but log entries, and so does not detect divergence. */

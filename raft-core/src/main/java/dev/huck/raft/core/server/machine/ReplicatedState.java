@@ -5,7 +5,6 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Snapshot;
-import dev.huck.raft.api.internal.SnapshotWithTimers;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.platform.logging.EngineLogger;
@@ -14,6 +13,7 @@ import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
 import dev.huck.raft.core.server.acl.AclUserTable;
+import dev.huck.raft.core.server.program.MachineWrappers;
 import dev.huck.raft.core.server.session.SessionTable;
 import java.io.IOException;
 import java.time.Duration;
@@ -289,7 +289,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
         Snapshot snapshot = machine.snapshot();
         try {
             return snapshots.save(position(), configuration, stamp, digest.value(), out -> {
-                clients.capture().writeTo(out, snapshot instanceof SnapshotWithTimers);
+                clients.capture().writeTo(out, MachineWrappers.mayHaveTimers(machine, snapshot));
                 snapshot.writeTo(out);
             });
         } finally {

@@ -1,7 +1,6 @@
 package dev.huck.raft.core.server.machine;
 
 import dev.huck.raft.api.Snapshot;
-import dev.huck.raft.api.internal.SnapshotWithTimers;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.engine.Replicator;
@@ -11,6 +10,7 @@ import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.server.program.MachineWrappers;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -81,7 +81,7 @@ public final class SnapshotTaker {
         boolean hasTimers;
         try {
             captured = state.machine().snapshot();
-            hasTimers = captured instanceof SnapshotWithTimers;
+            hasTimers = MachineWrappers.mayHaveTimers(state.machine(), captured);
             if (captured.isBlocking()) {
                 captured = copyToMemory(captured);
             }

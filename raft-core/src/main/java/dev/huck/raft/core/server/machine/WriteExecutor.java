@@ -16,6 +16,7 @@ import dev.huck.raft.core.model.entry.OutcomeRecord.Outcome;
 import dev.huck.raft.core.platform.jvm.LargeStackThread;
 import dev.huck.raft.core.server.machine.ApplyStepPolicies.Policy;
 import dev.huck.raft.core.server.program.IncompatibleProgramException;
+import dev.huck.raft.core.server.program.MachineWrappers;
 import dev.huck.raft.core.server.program.OutcomeTracker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -293,7 +294,8 @@ public final class WriteExecutor {
         try {
             if (machine.nextTick(context.leadNanos()) <= context.nanos()) {
                 machine.tick(context);
-                TimerOutcomes timers = machine.capability(TimerOutcomes.class).orElse(null);
+                TimerOutcomes timers =
+                        MachineWrappers.timers(machine, recordedSchema.get()).orElse(null);
                 if (timers != null) {
                     outcomes.timersRan(policies.currentNumber(), timers.outcomesOfLastTick(), context.ordinal());
                 }

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -34,20 +33,16 @@ public final class SchemaTable {
 
     /** Returns the schema of a state machine; empty if it has none. */
     public static String schemaOf(Machine machine) {
-        return described(machine).map(SchemaAware::schema).orElse("");
+        return MachineWrappers.schema(machine).map(SchemaAware::schema).orElse("");
     }
 
     public static boolean hasSchema(Machine machine) {
-        return described(machine).isPresent();
-    }
-
-    private static Optional<SchemaAware> described(Machine machine) {
-        return machine.capability(SchemaAware.class);
+        return MachineWrappers.schema(machine).isPresent();
     }
 
     /** Throws {@link IncompatibleProgramException} if a state machine contradicts a recorded schema. */
     public static void check(Machine machine, String recorded, boolean hasOtherMembers) {
-        SchemaAware described = described(machine).orElse(null);
+        SchemaAware described = MachineWrappers.schema(machine).orElse(null);
         if (!recorded.isEmpty() && described != null && !recorded.equals(described.schema())) {
             List<String> conflicts = described.conflictsWith(recorded, hasOtherMembers);
             if (!conflicts.isEmpty()) {

@@ -138,7 +138,9 @@ final class GroupRegisterApplication implements SimApplication {
 
     @Override
     public boolean isUpToDate(SimProcess process) {
-        return process.machine() instanceof RegisterMachine machine && machine.applied() == defaultGroup.size();
+        return process.machineAs(RegisterMachine.class)
+                .filter(machine -> machine.applied() == defaultGroup.size())
+                .isPresent();
     }
 
     @Override

@@ -51,7 +51,9 @@ final class RegisterApplication implements SimApplication {
 
     @Override
     public boolean isUpToDate(SimProcess process) {
-        return process.machine() instanceof RegisterMachine machine && machine.applied() == applied.size();
+        return process.machineAs(RegisterMachine.class)
+                .filter(machine -> machine.applied() == applied.size())
+                .isPresent();
     }
 
     @Override

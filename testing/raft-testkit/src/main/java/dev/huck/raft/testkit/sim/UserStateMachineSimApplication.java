@@ -93,17 +93,22 @@ class UserStateMachineSimApplication implements SimApplication {
         long newest = -1;
         Set<String> left = Set.of();
         for (SimHost host : hosts) {
-            SimProcess process = host.process();
-            if (process != null
-                    && process.isAlive()
-                    && process.machine() instanceof DeterminismCheckingMachine machine
-                    && machine.position() > newest
-                    && machine.watched() instanceof BlockingQueueMachine queues) {
+            DeterminismCheckingMachine machine = runningMachine(host);
+            if (machine != null && machine.position() > newest) {
                 newest = machine.position();
-                left = queues.elements();
+                left = machine.capability(BlockingQueueMachine.class)
+                        .orElseThrow()
+                        .elements();
             }
         }
         return left;
+    }
+
+    private static @Nullable DeterminismCheckingMachine runningMachine(SimHost host) {
+        SimProcess process = host.process();
+        return process != null && process.isAlive()
+                ? process.machineAs(DeterminismCheckingMachine.class).orElse(null)
+                : null;
     }
 
     @Override
@@ -116,9 +121,12 @@ class UserStateMachineSimApplication implements SimApplication {
 
     @Override
     public @Nullable CrashableStore store(SimProcess process, Machine machine) {
-        return machine instanceof DeterminismCheckingMachine checked && checked.watched() instanceof DiskState state
-                ? stores.create(process, checked, state)
-                : null;
+        return machine.capability(DiskState.class)
+                .map(state -> stores.create(
+                        process,
+                        machine.capability(DeterminismCheckingMachine.class).orElseThrow(),
+                        state))
+                .orElse(null);
     }
 
     @Override
@@ -128,8 +136,9 @@ class UserStateMachineSimApplication implements SimApplication {
 
     @Override
     public boolean isUpToDate(SimProcess process) {
-        return process.machine() instanceof DeterminismCheckingMachine machine
-                && machine.position() == agreement.last();
+        return process.machineAs(DeterminismCheckingMachine.class)
+                .filter(machine -> machine.position() == agreement.last())
+                .isPresent();
     }
 
     @Override
@@ -167,12 +176,8 @@ class UserStateMachineSimApplication implements SimApplication {
         clients.forEach(UserCommandSimClient::hangUp);
         programs.forEach(UserProgramSimClient::disconnectAll);
         for (SimHost host : hosts) {
-            SimProcess process = host.process();
-            if (storm.comparesStates()
-                    && process != null
-                    && process.isAlive()
-                    && process.machine() instanceof DeterminismCheckingMachine machine
-                    && machine.position() == agreement.last()) {
+            DeterminismCheckingMachine machine = runningMachine(host);
+            if (storm.comparesStates() && machine != null && machine.position() == agreement.last()) {
                 machine.compareState();
             }
         }

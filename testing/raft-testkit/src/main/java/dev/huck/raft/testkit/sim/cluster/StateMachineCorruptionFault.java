@@ -1,5 +1,6 @@
 package dev.huck.raft.testkit.sim.cluster;
 
+import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.NodeEvent;
 import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.testkit.sim.machine.RegisterMachine;
@@ -109,7 +110,7 @@ public final class StateMachineCorruptionFault {
             checkReport(host, diverged);
             isDetected = true;
             if (host == victim && isBlamed(host, diverged)) {
-                found = process.machine();
+                found = process.machineAs(Machine.class).orElse(null);
                 foundAt = world.now();
                 lastEvent = 0;
             }
@@ -145,8 +146,9 @@ public final class StateMachineCorruptionFault {
         SimProcess process = host.process();
         boolean isTouched = process != null
                 && process.isAlive()
-                && process.machine() instanceof RegisterMachine machine
-                && machine.isCorrupted();
+                && process.machineAs(RegisterMachine.class)
+                        .filter(RegisterMachine::isCorrupted)
+                        .isPresent();
         return isTouched
                 || host.stateFolder().contains(RegisterMachine.CORRUPTED_MARKER)
                 || host.disk().names().stream()
@@ -175,8 +177,9 @@ public final class StateMachineCorruptionFault {
         return isDetectable
                 && host == victim
                 && process != null
-                && process.machine() instanceof RegisterMachine machine
-                && machine.hasReturnedWrongResult();
+                && process.machineAs(RegisterMachine.class)
+                        .filter(RegisterMachine::hasReturnedWrongResult)
+                        .isPresent();
     }
 
     /** Whether a divergence was detected and this host has the corrupted state machine. */

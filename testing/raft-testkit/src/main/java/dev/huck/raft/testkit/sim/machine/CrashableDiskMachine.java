@@ -1,15 +1,10 @@
 package dev.huck.raft.testkit.sim.machine;
 
-import dev.huck.raft.api.Applier;
-import dev.huck.raft.api.Command;
-import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.CommitPoint;
 import dev.huck.raft.api.DiskState;
-import dev.huck.raft.api.KeyListener;
+import dev.huck.raft.api.ForwardingMachine;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
-import dev.huck.raft.api.VersionRange;
-import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.testkit.check.DiskStateUseCheck;
 import dev.huck.raft.testkit.sim.world.IoCrashInjector;
 import dev.huck.raft.testkit.sim.world.SimIoModel;
@@ -24,16 +19,14 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine that a simulated node gets when its state is on disk. It checks how the node uses the store, and
  * makes the store's operations take time, fail with the host's disk, and end in crashes.
  */
-public final class CrashableDiskMachine implements Machine, DiskState {
+public final class CrashableDiskMachine extends ForwardingMachine implements DiskState {
     /** Commits are far more frequent than restores, so only one in this many may get an extra crash. */
     private static final int COMMITS_PER_CRASH_CHANCE = 10;
 
@@ -58,6 +51,7 @@ public final class CrashableDiskMachine implements Machine, DiskState {
             DiskStateUseCheck use,
             SimIoModel io,
             BooleanSupplier extraCrash) {
+        super(store.machine());
         this.world = world;
         this.process = process;
         this.store = store;
@@ -66,6 +60,12 @@ public final class CrashableDiskMachine implements Machine, DiskState {
         this.extraCrash = extraCrash;
         this.folder = process.host().stateFolder();
         this.random = world.random("crashes of the store " + process.number());
+    }
+
+    /** A store may replace its state machine when it rolls back. */
+    @Override
+    protected Machine delegate() {
+        return store.machine();
     }
 
     @Override
@@ -243,50 +243,5 @@ public final class CrashableDiskMachine implements Machine, DiskState {
 
     private void trace(String line) {
         world.trace(process.host().number(), line);
-    }
-
-    @Override
-    public void command(Applier applier, Command command) {
-        store.machine().command(applier, command);
-    }
-
-    @Override
-    public long nextTick() {
-        return store.machine().nextTick();
-    }
-
-    @Override
-    public long nextTick(long leadNanos) {
-        return store.machine().nextTick(leadNanos);
-    }
-
-    @Override
-    public void tick(WriteContext context) throws IOException {
-        store.machine().tick(context);
-    }
-
-    @Override
-    public boolean reportsKeys() {
-        return store.machine().reportsKeys();
-    }
-
-    @Override
-    public void setKeyListener(@Nullable KeyListener listener) {
-        store.machine().setKeyListener(listener);
-    }
-
-    @Override
-    public VersionRange versions() {
-        return store.machine().versions();
-    }
-
-    @Override
-    public CommandTable commands() {
-        return store.machine().commands();
-    }
-
-    @Override
-    public Map<String, Map<String, String>> info() {
-        return store.machine().info();
     }
 }

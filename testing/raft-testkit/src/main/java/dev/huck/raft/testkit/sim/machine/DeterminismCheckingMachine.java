@@ -4,10 +4,8 @@ import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
-import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.DiskState;
-import dev.huck.raft.api.KeyListener;
+import dev.huck.raft.api.ForwardingMachine;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MissingArgumentException;
 import dev.huck.raft.api.Mutation;
@@ -15,11 +13,8 @@ import dev.huck.raft.api.Query;
 import dev.huck.raft.api.ReadHandler;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Responder;
-import dev.huck.raft.api.Sharding;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.StateChecksum;
-import dev.huck.raft.api.UnescapedErrors;
-import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
 import dev.huck.raft.testkit.check.DeterminismCheck;
@@ -31,8 +26,6 @@ import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -41,9 +34,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Wraps a user's state machine, and compares every write's result and, periodically, the state with the other replicas.
  */
-public final class DeterminismCheckingMachine implements Machine, UnescapedErrors {
+public final class DeterminismCheckingMachine extends ForwardingMachine {
     private final String nodeName;
-    private final Machine machine;
     private final Supplier<? extends Machine> fresh;
     private final DeterminismCheck agreement;
     private final StateMachineFaultInjector trouble;
@@ -63,18 +55,13 @@ public final class DeterminismCheckingMachine implements Machine, UnescapedError
             DeterminismCheck agreement,
             StateMachineFaultInjector trouble,
             int stateEvery) {
+        super(fresh.get());
         this.nodeName = nodeName;
-        this.machine = fresh.get();
         this.fresh = fresh;
         this.agreement = agreement;
         this.trouble = trouble;
         // A state on disk has snapshots only at its commits, where UserStore compares them.
-        this.stateEvery = machine instanceof DiskState ? 0 : stateEvery;
-    }
-
-    /** Returns the user's state machine. */
-    public Machine watched() {
-        return machine;
+        this.stateEvery = capability(DiskState.class).isPresent() ? 0 : stateEvery;
     }
 
     /** Returns the position of the last applied command. */
@@ -90,15 +77,10 @@ public final class DeterminismCheckingMachine implements Machine, UnescapedError
     @Override
     public void command(Applier applier, Command command) {
         try {
-            machine.command(new RecordingApplier(applier, command), command);
+            super.command(new RecordingApplier(applier, command), command);
         } catch (RuntimeException e) {
             throw reportIfUnexpected(command, e);
         }
-    }
-
-    @Override
-    public boolean isSentUnescaped(String error) {
-        return machine instanceof UnescapedErrors errors && errors.isSentUnescaped(error);
     }
 
     /** Reports an unexpected exception of the state machine as a violation, and returns the exception. */
@@ -137,14 +119,14 @@ public final class DeterminismCheckingMachine implements Machine, UnescapedError
 
     /** Compares the current state with the states of the other nodes, and with a copy restored from a snapshot. */
     public void compareState() {
-        if (!(machine instanceof DiskState)) {
+        if (capability(DiskState.class).isEmpty()) {
             compareState(position);
         }
     }
 
     private void compareState(long at) {
-        StateChecksum checksum = checksum(machine);
-        byte @Nullable [] state = state(machine);
+        StateChecksum checksum = checksum(delegate());
+        byte @Nullable [] state = state(delegate());
         // A difference of the snapshots is reported first, because that report shows the differing values.
         if (state != null) {
             agreement.state(nodeName, at, state);
@@ -170,11 +152,6 @@ public final class DeterminismCheckingMachine implements Machine, UnescapedError
         return of.comparableState().map(StateChecksum::of).orElseGet(StateChecksum::new);
     }
 
-    @Override
-    public Optional<ComparableState> comparableState() {
-        return machine.comparableState();
-    }
-
     private static byte @Nullable [] state(Machine of) {
         Snapshot snapshot = of.snapshot();
         if (snapshot.isDisabled()) {
@@ -194,7 +171,7 @@ public final class DeterminismCheckingMachine implements Machine, UnescapedError
     /** A snapshot starts with the position of the last command that it covers. */
     @Override
     public Snapshot snapshot() {
-        Snapshot inner = machine.snapshot();
+        Snapshot inner = super.snapshot();
         if (inner.isDisabled()) {
             return inner;
         }
@@ -217,69 +194,19 @@ public final class DeterminismCheckingMachine implements Machine, UnescapedError
     @Override
     public void restore(DataInput in) throws IOException {
         position = in.readLong();
-        machine.restore(in);
-    }
-
-    @Override
-    public boolean takes(Caller caller, Command command) {
-        return machine.takes(caller, command);
-    }
-
-    @Override
-    public void refused(Caller caller) {
-        machine.refused(caller);
-    }
-
-    @Override
-    public @Nullable Sharding sharding() {
-        return machine.sharding();
-    }
-
-    @Override
-    public long nextTick() {
-        return machine.nextTick();
-    }
-
-    @Override
-    public long nextTick(long leadNanos) {
-        return machine.nextTick(leadNanos);
-    }
-
-    @Override
-    public boolean reportsKeys() {
-        return machine.reportsKeys();
-    }
-
-    @Override
-    public void setKeyListener(@Nullable KeyListener listener) {
-        machine.setKeyListener(listener);
+        super.restore(in);
     }
 
     @Override
     public void tick(WriteContext context) throws IOException {
         beforeApply(context);
         try {
-            machine.tick(context);
+            super.tick(context);
         } catch (RuntimeException e) {
             agreement.failed("tick", e);
             throw e;
         }
         applied(context, "tick", "");
-    }
-
-    @Override
-    public VersionRange versions() {
-        return machine.versions();
-    }
-
-    @Override
-    public CommandTable commands() {
-        return machine.commands();
-    }
-
-    @Override
-    public Map<String, Map<String, String>> info() {
-        return machine.info();
     }
 
     /** Forwards the state machine's calls to the real applier, and records the results of writes. */

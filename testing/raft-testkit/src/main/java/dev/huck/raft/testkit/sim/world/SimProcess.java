@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -335,10 +336,9 @@ public final class SimProcess {
         return fresh;
     }
 
-    /** Returns the node's current state machine. */
-    @Nullable
-    public Machine machine() {
-        return machine;
+    /** Returns the node's current state machine, or one that it wraps, if that has a type. */
+    public <T> Optional<T> machineAs(Class<T> type) {
+        return machine == null ? Optional.empty() : machine.capability(type);
     }
 
     public List<SimConnection> connections() {
