@@ -245,6 +245,9 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
             opened.runner().onCommitted(backups::onCommitted);
             opened.runner().persistence().onOutcomes(backups::onOutcomes);
         }
+        if (machines.supplier() instanceof CommitRecorder recorder) {
+            opened.runner().onCommitted(recorder.record(environment.replica(), snapshots));
+        }
         StorageProblems.register(host, cluster, opened.runner(), this::checkBackups);
         boot.accept(opened.runner());
         return opened.runner();

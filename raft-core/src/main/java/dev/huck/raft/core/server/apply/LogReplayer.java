@@ -1,9 +1,14 @@
 package dev.huck.raft.core.server.apply;
 
+import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.Result;
+import dev.huck.raft.api.TimerOutcomes;
 import dev.huck.raft.api.internal.SharedBudget;
 import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
+import dev.huck.raft.core.engine.reply.ReplyResultCollector;
 import dev.huck.raft.core.model.entry.EntryCommandReader;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.entry.RecordedOutcomes;
@@ -15,6 +20,7 @@ import dev.huck.raft.core.server.machine.ApplyTimeAclChecker;
 import dev.huck.raft.core.server.machine.CommandPosition;
 import dev.huck.raft.core.server.machine.CommittedCommandRunner;
 import dev.huck.raft.core.server.machine.FailedStepCommand;
+import dev.huck.raft.core.server.machine.InternalLogCommands;
 import dev.huck.raft.core.server.machine.PendingMessages;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.StateMachineFault;
@@ -36,6 +42,17 @@ public final class LogReplayer {
     /** The position within its entry of the command that ran last. */
     private int ordinal;
 
+    private @Nullable ResultListener listener;
+    /** Null unless there is a listener. */
+    private @Nullable ReplyResultCollector replies;
+
+    /** Gets the result of each write, and of each call of a timer. */
+    @FunctionalInterface
+    public interface ResultListener {
+        /** The hashes are those of {@link ExactlyOneReplyGuard}, and 0 for a timer's call. */
+        void onResult(Command command, int ordinal, Result reply, long hash, long alternateHash);
+    }
+
     /**
      * Creates a replayer that continues after the state's applied index.
      *
@@ -50,16 +67,54 @@ public final class LogReplayer {
                 state, writes, message -> 0, new ApplyTimeAclChecker(state, nodeCommands, authenticator), none);
         BlockedCommandWaker waker = new BlockedCommandWaker(
                 state,
-                (blocked, within, mayBlock) ->
-                        runner.retryBlocked(blocked, within, mayBlock, runner.discardingGuard(), null),
+                (blocked, within, mayBlock) -> {
+                    boolean isAnswered =
+                            runner.retryBlocked(blocked, within, mayBlock, runner.discardingGuard(), replies);
+                    report(blocked.command(), runner.discardingGuard());
+                    return isAnswered;
+                },
                 unblocked -> {},
                 new SubscriptionRegistry());
         AppliedWriteContext reused = runner.newContext(new PendingMessages(message -> false, none));
         this.executor = new EntryExecutor(state, writes, reused, waker, (call, context) -> {
             ordinal = context.ordinal();
             context.observer().begin(false);
-            runner.run(call, context, null, runner.discardingGuard(), null);
+            boolean isWrite = call.tag() != null || !call.isEngineCommand();
+            boolean isDueTick = listener != null
+                    && !isWrite
+                    && InternalLogCommands.isTick(call.command())
+                    && state.machine().nextTick(context.leadNanos()) <= context.nanos();
+            runner.run(call, context, null, runner.discardingGuard(), isWrite || isDueTick ? replies : null);
+            report(call.command(), runner.discardingGuard());
+            if (isDueTick) {
+                reportTimers();
+            }
         });
+    }
+
+    /** Makes the replay build the replies, and pass them to a listener. */
+    public void reportResultsTo(ResultListener results) {
+        listener = results;
+        replies = new ReplyResultCollector();
+    }
+
+    private void report(Command command, ExactlyOneReplyGuard guard) {
+        if (listener != null && replies != null) {
+            for (Answer answer : replies.take()) {
+                listener.onResult(command, ordinal, answer.result(), guard.resultHash(), guard.alternateHash());
+            }
+        }
+    }
+
+    private void reportTimers() {
+        TimerOutcomes timers = state.machine().capability(TimerOutcomes.class).orElse(null);
+        if (listener != null && timers != null) {
+            for (TimerOutcomes.Outcome timer : timers.outcomesOfLastTick()) {
+                String error = timer.error();
+                Result reply = error == null ? new Result.Simple("OK") : new Result.Error(error);
+                listener.onResult(timer.command(), ordinal, reply, 0, 0);
+            }
+        }
     }
 
     /** Sets the outcomes that the nodes have recorded, which the replay must repeat. */

@@ -369,9 +369,10 @@ public final class StateMachineRunner implements ReplicatedMachine {
         inbox.schedule(nanos, task);
     }
 
-    /** Sets the listener that gets committed entries on the engine's thread, some of them twice. It must not block. */
+    /** Adds a listener that gets committed entries on the engine's thread, some of them twice. It must not block. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the thread that opens the node writes the field
     public void onCommitted(Consumer<List<LogEntry>> listener) {
-        commitListener = listener;
+        commitListener = commitListener.andThen(listener);
     }
 
     /** Sets the listener that the state machine thread calls after each batch that has changed the state. */

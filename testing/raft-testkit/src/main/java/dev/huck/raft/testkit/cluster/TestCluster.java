@@ -22,10 +22,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
@@ -84,6 +86,8 @@ public final class TestCluster
     private final List<Node> nodes = new CopyOnWriteArrayList<>();
     /** Null while the cluster is not started. */
     private @Nullable Path folder;
+    /** Null while the cluster is not started. */
+    private @Nullable RecordedLogs logs;
 
     private boolean isShared;
     private boolean isFailed;
@@ -154,10 +158,11 @@ public final class TestCluster
     public TestCluster start() {
         try {
             folder = Files.createTempDirectory("huck-test-");
+            logs = new RecordedLogs(folder.resolve("recorded"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        Supplier<Machine> machines = prefetchFirstMachine();
+        Supplier<Machine> machines = logs().recording(Groups.DEFAULT, prefetchFirstMachine());
         for (int number = 0; number < size; number++) {
             // The timeouts are long enough that a busy build server causes no election.
             Options.Builder each = Options.builder()
@@ -167,9 +172,10 @@ public final class TestCluster
             Map<String, Supplier<? extends Machine>> program = new ConcurrentHashMap<>(kinds);
             program.put(Groups.DEFAULT, machine);
             programs.add(program);
-            kinds.keySet()
-                    .forEach(kind -> each.kind(kind, () -> Objects.requireNonNull(program.get(kind))
-                            .get()));
+            for (String kind : kinds.keySet()) {
+                each.kind(kind, logs().recording(kind, () -> Objects.requireNonNull(program.get(kind))
+                        .get()));
+            }
             leaderTasks.forEach(task -> task.accept(each));
             change.accept(each);
             each.address("127.0.0.1:" + Ports.free()).directory(directory(number));
@@ -187,6 +193,10 @@ public final class TestCluster
         }
         await("all nodes to join", () -> nodes.stream().allMatch(this::haveAllJoined));
         return this;
+    }
+
+    private RecordedLogs logs() {
+        return Objects.requireNonNull(logs, "the cluster is not started");
     }
 
     /** A joint configuration already lists its new voters, but still needs a majority of the old voters. */
@@ -396,28 +406,40 @@ public final class TestCluster
         nodes.get(number).close();
         Supplier<? extends Machine> program =
                 Objects.requireNonNull(programs.get(number).get(Groups.DEFAULT));
-        nodes.set(number, Node.open(options.get(number), program));
+        nodes.set(number, Node.open(options.get(number), logs().recording(Groups.DEFAULT, program)));
     }
 
     /**
      * Restarts a node with another program, and waits until the node has replayed its log and caught up. Later restarts
      * of the node use that program too.
      *
+     * <p>First the change is checked against all writes that the test has made so far, and against no others. The new program
+     * replays those writes, as it would after a crash, and must give the results and the
+     * {@linkplain Machine#comparableState state} of the node's previous program. Each program must also get that state from the
+     * other's snapshot. The check creates further state machines of both programs.
+     *
      * @param number the node's number, from 0
      * @param program creates an empty state machine of the other program
-     * @throws HuckException.StartFailed if the node refuses the program; the node then stays stopped, and
-     *     {@link #restart} starts it with its previous program
+     * @throws HuckException.StartFailed if the change is not safe, or the node refuses the program; the node then stays
+     *     stopped, and {@link #restart} starts it with its previous program
      */
     public void upgrade(int number, Supplier<? extends Machine> program) {
-        upgrade(number, Groups.DEFAULT, program);
+        upgrade(number, Groups.DEFAULT, program, new HashSet<>());
     }
 
-    private void upgrade(int number, String kind, Supplier<? extends Machine> program) {
-        nodes.get(number).close();
-        Supplier<? extends Machine> previous = programs.get(number).replace(kind, program);
+    /** @param checked the previous programs from which the change is known to be safe */
+    private void upgrade(int number, String kind, Supplier<? extends Machine> program, Set<Object> checked) {
+        Supplier<? extends Machine> previous = programs.get(number).get(kind);
         if (previous == null) {
             throw new IllegalArgumentException("the kind '" + kind + "' is not registered");
         }
+        Map<RecordedLog, Long> snapshotIndexes = new LinkedHashMap<>();
+        if (checked.add(previous)) {
+            logs().ofKind(kind).forEach(log -> snapshotIndexes.put(log, snapshotIndex(log.group())));
+        }
+        nodes.get(number).close();
+        snapshotIndexes.forEach((log, snapshotIndex) -> check(log, previous, program, snapshotIndex));
+        programs.get(number).put(kind, program);
         try {
             restart(number);
             UpgradeProgress.awaitCaughtUp(nodes.get(number), nodes);
@@ -427,12 +449,35 @@ public final class TestCluster
         }
     }
 
+    private long snapshotIndex(String group) {
+        return replicas(group).stream()
+                .mapToLong(replica -> replica.status().snapshotIndex())
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    private void check(
+            RecordedLog log,
+            Supplier<? extends Machine> previous,
+            Supplier<? extends Machine> program,
+            long snapshotIndex) {
+        String group = log.group().equals(Groups.DEFAULT) ? "" : " for the group '" + log.group() + "'";
+        try {
+            new UpgradeCheck(logs(), log, previous, program, size > 1).run(snapshotIndex);
+        } catch (UnsafeChangeException e) {
+            throw new HuckException.StartFailed(
+                    "ERR the upgrade is not safe" + group + ": " + e.getMessage(), e.getCause());
+        } catch (IOException e) {
+            throw new AssertionError("the old program can't replay and save the test's writes" + group + ": " + e, e);
+        }
+    }
+
     /**
      * Makes a rolling upgrade: {@linkplain #upgrade(int, Supplier) upgrades} each node in turn, and waits until the
      * cluster uses the program's newest version, so that a further upgrade may follow.
      *
      * @param program creates an empty state machine of the new program
-     * @throws HuckException.StartFailed if a node refuses the program
+     * @throws HuckException.StartFailed if the change is not safe, or a node refuses the program
      */
     public void upgrade(Supplier<? extends Machine> program) {
         upgrade(Groups.DEFAULT, program);
@@ -443,7 +488,7 @@ public final class TestCluster
      *
      * @param kind the kind's name
      * @param program creates an empty state machine of the new program
-     * @throws HuckException.StartFailed if a node refuses the program
+     * @throws HuckException.StartFailed if the change is not safe, or a node refuses the program
      */
     public void upgrade(String kind, Supplier<? extends Machine> program) {
         Map<String, Integer> versions = new LinkedHashMap<>();
@@ -454,8 +499,9 @@ public final class TestCluster
                         replicas(group.name()).get(0).status().configuration().machine());
             }
         }
+        Set<Object> checked = new HashSet<>();
         for (int number = 0; number < size; number++) {
-            upgrade(number, kind, program);
+            upgrade(number, kind, program, checked);
         }
         versions.forEach((group, version) -> UpgradeProgress.awaitFinished(replicas(group), version));
     }
@@ -522,6 +568,11 @@ public final class TestCluster
         nodes.clear();
         options.clear();
         programs.clear();
+        try {
+            logs().close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         if (isFailed) {
             System.out.println("The nodes' logs and snapshots are kept in " + started);
             return;
