@@ -165,6 +165,7 @@ final class ServerSettings {
         ifSet(Setting.BACKUP_INTERVAL, value -> options.backupInterval(value.asDuration()));
         // A number of seconds that is taken for milliseconds would delete the backups early.
         ifSet(Setting.BACKUP_RETENTION, value -> options.backupRetention(value.asRetention()));
+        ifSet(Setting.HOLD_VERSION, value -> options.holdVersion(value.asBoolean()));
         ifSet(Setting.PROTOCOL_MAX, value -> options.protocolMax(value.asInt(1, Integer.MAX_VALUE)));
         ifSet(Setting.ENGINE, value -> options.engine(value.value()));
         ifSet(Setting.BACKEND, value -> options.backend(backend(value, backends)));

@@ -85,6 +85,7 @@ enum Setting {
     ELECTION_TIMEOUT_MAX("time", "maximum election timeout (default: 1200ms)"),
     REQUEST_TIMEOUT("time", "how long a command may take before it fails (default: 10s)"),
     JOIN_TIMEOUT("time", "how long the node tries to join a cluster (default: 30s)"),
+    HOLD_VERSION("", "after an upgrade, keep the version in use until RAFT VERSION RAISE, so that nodes can go back"),
     PROTOCOL_MAX(
             "version",
             "newest version of the peer protocol to use, so that a rolling upgrade can be rolled"

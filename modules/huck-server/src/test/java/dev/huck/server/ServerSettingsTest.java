@@ -195,7 +195,8 @@ class ServerSettingsTest {
                 + " --max-output 3m --idle-timeout 1h --partial-command-timeout 1500 --insecure -j 7482 --learner"
                 + " --readmit --protocol-max 1 --snapshots-from-members --snapshot-rate 6mb --disk-warning 9gb"
                 + " --session-expiry 10m --max-sessions 99 --session-reply-bytes 16kb --session-total-bytes 8mb --discover"
-                + " shop --leader-patience 4s --tls-cert c.pem --tls-key k.pem --tls-ca a.pem");
+                + " shop --leader-patience 4s --tls-cert c.pem --tls-key k.pem --tls-ca a.pem --hold-version");
+        assertTrue(options.holdVersion());
         assertEquals(Duration.ofSeconds(4), options.leaderPatience());
         assertEquals(Optional.of("shop"), options.discover());
         assertEquals(Optional.of(Path.of("c.pem")), options.tlsCert());

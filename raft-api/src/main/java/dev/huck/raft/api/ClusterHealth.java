@@ -16,13 +16,26 @@ import java.util.stream.Collectors;
  * @param groups {@link Groups#DEFAULT}, and then the other groups by name
  * @param problems the problems of all nodes that respond and of the links between them, and the nodes that are down; the
  *     worst first, and empty when all is well
+ * @param versions the versions in use, and whether they are held
  */
-public record ClusterHealth(List<NodeHealth> nodes, List<GroupHealth> groups, List<NodeProblem> problems) {
+public record ClusterHealth(
+        List<NodeHealth> nodes, List<GroupHealth> groups, List<NodeProblem> problems, VersionStatus versions) {
     /** Makes immutable copies of the lists. */
     public ClusterHealth {
         nodes = List.copyOf(nodes);
         groups = List.copyOf(groups);
         problems = List.copyOf(problems);
+    }
+
+    /**
+     * Creates the health of a cluster whose versions are unknown.
+     *
+     * @param nodes the members
+     * @param groups the groups
+     * @param problems the problems of nodes and links
+     */
+    public ClusterHealth(List<NodeHealth> nodes, List<GroupHealth> groups, List<NodeProblem> problems) {
+        this(nodes, groups, problems, VersionStatus.UNKNOWN);
     }
 
     /**

@@ -140,6 +140,17 @@ public interface Node extends AutoCloseable {
     }
 
     /**
+     * Ends the hold of {@link Options#holdVersion} on all nodes, so that all groups use the newest versions of the running
+     * program. The previous program can't return afterwards. Any node may be asked.
+     *
+     * @return completed when all groups use those versions. Fails with {@link HuckException.Rejected}, and changes
+     *     nothing, if a node is down or runs another program. After {@link HuckException.OutcomeUnknown}, call this method again
+     */
+    default CompletionStage<VersionStatus> raiseVersion() {
+        return CompletableFuture.failedFuture(new HuckException.Rejected("ERR this engine can't hold the version"));
+    }
+
+    /**
      * Whether this node can serve clients.
      *
      * @return the results of the node's local checks; no other node is asked

@@ -176,12 +176,24 @@ public final class Options {
 
     /**
      * The newest version of the peer protocol that this node offers. Set it during a rolling upgrade that you may want
-     * to roll back.
+     * to roll back. It also holds the other versions, as {@link #holdVersion} does, but only a restart ends that.
      *
      * @return the version; default 0: the newest that this build supports
      */
     public int protocolMax() {
         return values.protocolMax;
+    }
+
+    /**
+     * Whether the versions in use stay after an upgrade, until {@link Node#raiseVersion} is called. Until then, every node
+     * may go back to the previous program. This covers the state machine's {@linkplain Machine#versions version} and
+     * schema, and the peer protocol. The option may stay set, because it takes effect again at each start. A new cluster
+     * begins with the newest versions.
+     *
+     * @return default false: the versions rise as soon as all nodes support newer ones
+     */
+    public boolean holdVersion() {
+        return values.holdVersion;
     }
 
     /**
@@ -652,6 +664,7 @@ public final class Options {
         private boolean joinsIfInvited;
         private boolean refusesHiddenCommands;
         private int protocolMax;
+        private boolean holdVersion;
         private @Nullable String backend;
         private String engine = "";
         private String transport = "";
@@ -728,6 +741,7 @@ public final class Options {
             this.joinsIfInvited = other.joinsIfInvited;
             this.refusesHiddenCommands = other.refusesHiddenCommands;
             this.protocolMax = other.protocolMax;
+            this.holdVersion = other.holdVersion;
             this.backend = other.backend;
             this.engine = other.engine;
             this.transport = other.transport;
@@ -1200,6 +1214,12 @@ public final class Options {
          */
         public Builder protocolMax(int value) {
             this.protocolMax = value;
+            return this;
+        }
+
+        /** Sets {@link Options#holdVersion}. */
+        public Builder holdVersion(boolean value) {
+            this.holdVersion = value;
             return this;
         }
 

@@ -3,6 +3,7 @@ package dev.huck.released;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.harness.Await;
@@ -24,9 +25,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Upgrades a released cluster with {@code --protocol-max}, and then joins, readmits, moves, backs up and restores. The versions
+ * Upgrades a released cluster with {@code --protocol-max} or {@code --hold-version}, and then joins, readmits, moves, backs up and restores. The versions
  * in use must stay, and the release must be able to take over every directory and the backup.
  */
 @Tag("long")
@@ -46,6 +48,9 @@ class HeldRollingUpgradeIT {
     private final List<String> groups = new ArrayList<>();
 
     private int writes;
+
+    /** The configuration file with {@code hold-version}; null if the nodes get {@code --protocol-max}. */
+    private @Nullable Path holdFile;
 
     static Stream<Arguments> programs() {
         return Stream.concat(
@@ -140,7 +145,36 @@ class HeldRollingUpgradeIT {
             goBack(a);
             goBack(b);
             assertHasLastWrite(cluster.awaitLeader());
+            if (holdFile != null) {
+                upgradeAndRaise(cluster, a, b);
+            }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"clone", COORDINATOR})
+    void clusterThatHoldsTheVersionGoesBackOrIsRaisedByOneCommand(String launcher) throws Exception {
+        holdFile = Files.writeString(folder.resolve("hold.conf"), "hold-version yes\n");
+        heldClusterDoesAllThatTheReleaseCouldAndGoesBack(RecordedReleaseFiles.newest(), launcher);
+    }
+
+    private void upgradeAndRaise(ClusterProcesses cluster, NodeProcess a, NodeProcess b) throws Exception {
+        assertEquals(0, a.terminate(), a.stderr());
+        hold(a.useCurrentBuild()).start();
+        cluster.awaitCaughtUp();
+        String refusal = String.valueOf(a.ask("RAFT", "VERSION", "RAISE"));
+        assertTrue(refusal.contains("node b runs an earlier release"), refusal);
+        assertEquals(0, b.terminate(), b.stderr());
+        hold(b.useCurrentBuild()).start();
+        assertHeld(a);
+
+        assertEquals("OK", a.ask("RAFT", "VERSION", "RAISE"));
+        for (String group : allGroups()) {
+            assertNotEquals(protocol, String.valueOf(RollingUpgradeIT.config(a, group, "protocol")), group);
+            assertNotEquals(machineVersion, RollingUpgradeIT.config(a, group, "machine"), group);
+        }
+        assertHasLastWrite(b);
+        Await.until("the audit line", () -> a.stderr().matches("(?is).*audit.*raft version raise.*"));
     }
 
     private ClusterProcesses cluster(String name, String... options) {
@@ -153,12 +187,17 @@ class HeldRollingUpgradeIT {
     }
 
     private NodeProcess hold(NodeProcess node) {
-        return node.withOption("--protocol-max", protocol);
+        return holdFile == null
+                ? node.withOption("--protocol-max", protocol)
+                : node.withoutOption("--config").withOption("--config", holdFile.toString());
     }
 
     private void goBack(NodeProcess node) throws Exception {
         assertEquals(0, node.terminate(), node.stderr());
-        node.program(released).withoutOption("--protocol-max").start();
+        node.program(released)
+                .withoutOption("--protocol-max")
+                .withoutOption("--config")
+                .start();
     }
 
     private void create(NodeProcess node, String group) throws Exception {

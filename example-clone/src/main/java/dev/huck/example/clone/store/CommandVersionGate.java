@@ -70,6 +70,9 @@ public final class CommandVersionGate {
             "shardcheck",
             "shardcheck-finding");
 
+    /** The subcommands of {@code RAFT} that nodes with version 5 lack. */
+    private static final Set<String> VERSION_6_RAFT_SUBCOMMANDS = Set.of("compare", "version");
+
     /** The highest command version that this node has applied a write with. */
     private volatile int appliedVersion;
 
@@ -135,6 +138,10 @@ public final class CommandVersionGate {
     /** Whether the ACL checks of an entry's command version do not know a command. */
     public static boolean isUnknownToAcl(WriteContext context, Command command) {
         return lacksVersion5Command(context, command)
+                || (isBeforeRedis8(context)
+                        && command.name().equals("raft")
+                        && command.count() > 0
+                        && VERSION_6_RAFT_SUBCOMMANDS.contains(command.string(0).toLowerCase(Locale.ROOT)))
                 || SyntaxVersions.lacksName(Math.max(context.version(), REDIS_7_4_VERSION), command)
                 || (isBeforeRedis74(context) && Redis74Syntax.isUnknownToAcl(command));
     }

@@ -21,6 +21,7 @@ final class RatisUnsupportedFeatures {
         refuse(
                 options.peerSecret().isPresent() && !Exposure.requiresSecret(options),
                 "--peer-secret-before none; stop all nodes, and start them with --peer-secret");
+        refuse(options.holdVersion(), "--hold-version; hold the versions with --protocol-max");
         refuse(options.tlsCert().isPresent(), "--tls-cert; let a proxy speak TLS");
         refuse(options.backend().isPresent(), "--backend; " + RATIS_OWNS_LOG);
         refuse(options.logTailBytes() != Options.builder().build().logTailBytes(), "--log-tail; " + RATIS_OWNS_LOG);

@@ -283,6 +283,7 @@ class RatisNodeTest {
                 Map.entry("--readmit", options -> options.join("127.0.0.1:1").readmit(true)),
                 Map.entry("--peer-secret-before none", options -> options.peerSecret("secret")
                         .peerSecretBefore("none")),
+                Map.entry("--hold-version", options -> options.holdVersion(true)),
                 Map.entry("--tls-cert", options -> options.tlsCert(folder).tlsKey(folder)),
                 Map.entry("--backend", options -> options.backend("segment")),
                 Map.entry("--log-tail", options -> options.logTailBytes(1 << 20)),

@@ -11,9 +11,11 @@ import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.cluster.VersionLimit;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.jvm.VersionHold;
 import dev.huck.raft.core.platform.logging.AuditLog;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.BackupFile;
@@ -153,15 +155,17 @@ public final class BackupRestorer {
         long index = info.position().index() + 1;
         long storeId = environment.randomId();
         String nodeId = options.id().orElse(address);
+        // A held cluster keeps the backup's protocol, so that the program which wrote the backup can take over.
+        VersionLimit limit = options.holdVersion()
+                ? new VersionHold(options).limit(environment.versionLimit(), null, old)
+                : environment.versionLimit();
         Member self = new Member(
                 storeId,
                 nodeId,
                 address,
                 Member.VotingStatus.VOTER,
-                environment
-                        .versionLimit()
-                        .apply(Member.SupportedVersions.of(
-                                options.protocolMax(), new VersionRange(old.machine(), old.machine()))));
+                limit.apply(Member.SupportedVersions.of(
+                        options.protocolMax(), new VersionRange(old.machine(), old.machine()))));
         Configuration alone = new Configuration(0, List.of(self), old.settings(), old.machine());
         log.reset(info.position());
         long wall = environment.wallNanos();

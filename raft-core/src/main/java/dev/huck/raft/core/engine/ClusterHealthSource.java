@@ -2,6 +2,7 @@ package dev.huck.raft.core.engine;
 
 import dev.huck.raft.api.ClusterHealth;
 import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.VersionStatus;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -23,5 +24,16 @@ public interface ClusterHealthSource {
     /** Returns the last result without polling; null if there is no recent one. A cluster with groups polls by itself. */
     default @Nullable ClusterHealth latest() {
         return null;
+    }
+
+    /** Returns the versions of the last poll, however old it is; {@link VersionStatus#UNKNOWN} before the first. */
+    default VersionStatus lastVersions() {
+        return VersionStatus.UNKNOWN;
+    }
+
+    /** See {@link dev.huck.raft.api.Node#raiseVersion}. */
+    default CompletionStage<VersionStatus> raiseVersion() {
+        return CompletableFuture.failedFuture(
+                new HuckException.Rejected("ERR this node can't raise the version at the moment"));
     }
 }

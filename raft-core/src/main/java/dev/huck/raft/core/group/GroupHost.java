@@ -83,6 +83,9 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
         HealthPoller polling = startPoller();
         if (polling != null) {
             polling.start();
+            if (node().options().holdVersion()) {
+                polling.pollIfDue(); // The operator looks for the hold right after the start.
+            }
         }
         if (runtime == null && ShardingHooks.memorySharing(home.context().machine()) != null) {
             // The backup of one of several groups has grants, which the runtime revokes. The runtime replaces this

@@ -11,9 +11,13 @@ import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.group.health.GroupEventLog;
 import dev.huck.raft.core.group.health.HealthPoller;
 import dev.huck.raft.core.group.health.NodeReport;
+import dev.huck.raft.core.group.health.ProgramReport;
 import dev.huck.raft.core.group.health.ReplicaState;
+import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.platform.env.DiskSpace;
+import dev.huck.raft.core.platform.jvm.VersionHold;
+import dev.huck.raft.core.server.apply.StatePersistence;
 import dev.huck.raft.core.server.command.BuiltInCommands;
 import dev.huck.raft.core.server.command.ReadinessCheck;
 import java.time.Duration;
@@ -21,6 +25,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -54,7 +60,50 @@ record PolledNode(GroupHost host, GroupNode node, GroupEventLog events, long sta
 
     @Override
     public NodeReport report() {
-        return new NodeReport(replicas(), details(), node.resources().problems().find(status().id()));
+        return new NodeReport(replicas(), details(), node.resources().problems().find(status().id()))
+                .withProgram(program());
+    }
+
+    @Override
+    public long run() {
+        return startedAt;
+    }
+
+    @Override
+    public VersionHold hold() {
+        return node.resources().hold();
+    }
+
+    private ProgramReport program() {
+        List<RunningReplica> replicas = new ArrayList<>(List.of(node.home()));
+        replicas.addAll(host.runningReplicas().values());
+        SortedMap<String, ProgramReport.Kind> kinds = new TreeMap<>();
+        List<String> behind = new ArrayList<>();
+        int protocol = SupportedVersions.protocolUpTo(node.options().protocolMax());
+        for (RunningReplica replica : replicas) {
+            NodeStatus status = replica.node().status();
+            if (status.members().isEmpty()) {
+                continue;
+            }
+            StatePersistence schemas = replica.runner().persistence();
+            int newest = replica.runner().versions().newest();
+            kinds.merge(
+                    replica.kind(),
+                    new ProgramReport.Kind(
+                            newest,
+                            schemas.ownSchema().hashCode(),
+                            status.configuration().machine()),
+                    (one, other) -> one.inUse() > other.inUse() ? one : other);
+            // Clients can rely on a version once it is applied. A replica that replays its log has none yet.
+            int applied = replica.runner().startup().versionInUse();
+            if ((applied == 0 ? status.configuration().machine() : applied) < newest
+                    || status.configuration().protocol() < protocol
+                    || (applied != 0 && !schemas.recordedSchema().equals(schemas.ownSchema()))) {
+                behind.add(replica.context().group().name());
+            }
+        }
+        return new ProgramReport(
+                run(), hold().reason(), node.resources().replay().isComplete(), protocol, kinds, behind);
     }
 
     private NodeDetails details() {

@@ -10,6 +10,9 @@ import java.util.concurrent.CompletionStage;
 public interface RunningReplica {
     Node node();
 
+    /** Returns the kind of the group's state machine. */
+    String kind();
+
     SharedConnectionContext context();
 
     StateMachineRunner runner();

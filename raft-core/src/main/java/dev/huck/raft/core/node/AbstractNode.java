@@ -17,6 +17,7 @@ import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.ProblemEvent;
 import dev.huck.raft.api.VersionRange;
+import dev.huck.raft.api.VersionStatus;
 import dev.huck.raft.api.internal.DeadlockCheckedFuture;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.Gateway;
@@ -32,6 +33,7 @@ import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.EmergencyHeapReserve;
 import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.platform.jvm.VersionHold;
 import dev.huck.raft.core.platform.logging.AuditLog;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
@@ -143,13 +145,16 @@ public abstract class AbstractNode implements Node, Gateway {
         NodeStatus status = status();
         VersionRange own = clients().runner().versions();
         int offered = Math.min(own.newest(), host().environment().versionLimit().machine());
+        ReplicaIdentity replica = host().environment().replica();
+        VersionHold hold = host().hold();
+        boolean isHeld = hold.holds(replica) && !hold.isUndecided(replica);
         return clients().runner().persistence().isSchemaAnnounced()
                 && status.members().stream()
                         .anyMatch(member -> member.storeId() == status.storeId()
                                 && ((member.machine().oldest() == own.oldest()
                                                 && member.machine().newest() >= offered
                                                 && member.machine().newest() <= own.newest())
-                                        || host().options().protocolMax() != 0));
+                                        || isHeld));
     }
 
     @Override
@@ -271,6 +276,7 @@ public abstract class AbstractNode implements Node, Gateway {
         GroupMonitor monitor = groupHost.monitor();
         ClusterHealth health = groupHost.latestHealth();
         metrics.addAll(GroupMetricsCatalog.readProblems(health, status().id()));
+        metrics.addAll(GroupMetricsCatalog.readVersions(health == null ? VersionStatus.UNKNOWN : health.versions()));
         if (monitor != null) {
             metrics.addAll(GroupMetricsCatalog.read(monitor));
         }
@@ -302,6 +308,17 @@ public abstract class AbstractNode implements Node, Gateway {
         return DeadlockCheckedFuture.of(
                 group.health().poll(),
                 () -> group.isOnGroupThread() || clients().runner().health().isOnEventLoop());
+    }
+
+    @Override
+    public CompletionStage<VersionStatus> raiseVersion() {
+        GroupContext group = clients().context().group();
+        return audited(
+                Command.of("raft", "VERSION", "RAISE"),
+                DeadlockCheckedFuture.of(
+                        group.health().raiseVersion(),
+                        () -> group.isOnGroupThread()
+                                || clients().runner().health().isOnEngineThread()));
     }
 
     @Override
@@ -588,6 +605,12 @@ public abstract class AbstractNode implements Node, Gateway {
         @Override
         public Node node() {
             return AbstractNode.this;
+        }
+
+        @Override
+        public String kind() {
+            ReplicaIdentity replica = host().environment().replica();
+            return replica == null ? Groups.DEFAULT : replica.kind();
         }
 
         @Override

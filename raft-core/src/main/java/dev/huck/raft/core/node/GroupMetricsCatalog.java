@@ -7,6 +7,7 @@ import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.Metric.Sample;
 import dev.huck.raft.api.NodeProblem;
 import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.VersionStatus;
 import dev.huck.raft.core.group.GroupMonitor;
 import dev.huck.raft.core.group.ReplicaReport;
 import dev.huck.raft.core.group.ReplicaSizes;
@@ -154,6 +155,29 @@ final class GroupMetricsCatalog {
                                         Map.of(),
                                         health.groupsThatNeed(List.of(self)).isEmpty() ? 1 : 0,
                                         List.of()))));
+    }
+
+    /** Returns the metrics of the cluster's versions, which have no samples while those are unknown. */
+    static List<Metric> readVersions(VersionStatus versions) {
+        return List.of(
+                versionGauge(versions, "in_use", "The version of the state machine's commands.", versions.inUse()),
+                versionGauge(versions, "supported", "The newest version that all nodes support.", versions.supported()),
+                versionGauge(
+                        versions, "held", "Whether a node keeps the version from rising.", flag(versions.isHeld())),
+                versionGauge(
+                        versions,
+                        "behind",
+                        "Whether some node's program has newer versions, or another schema, than those in use.",
+                        flag(!versions.groupsBehind().isEmpty())));
+    }
+
+    private static Metric versionGauge(VersionStatus versions, String name, String help, long value) {
+        boolean isKnown = !versions.equals(VersionStatus.UNKNOWN);
+        return new Metric(
+                "huck_version_" + name,
+                Metric.Type.GAUGE,
+                help,
+                isKnown ? List.of(new Sample(Map.of(), (double) value, List.of())) : List.of());
     }
 
     private static List<Sample> countByKind(List<NodeProblem> problems) {

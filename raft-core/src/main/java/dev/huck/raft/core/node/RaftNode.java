@@ -8,6 +8,7 @@ import dev.huck.raft.api.MemberReport;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.PastEvent;
 import dev.huck.raft.api.Role;
+import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.spi.Lane;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.backup.BackupRestorer;
@@ -18,6 +19,8 @@ import dev.huck.raft.core.group.GroupEngine;
 import dev.huck.raft.core.group.GroupHost;
 import dev.huck.raft.core.group.ReplicaSetup;
 import dev.huck.raft.core.group.RunningReplica;
+import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
+import dev.huck.raft.core.model.cluster.VersionLimit;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.RedisClusterNode;
 import dev.huck.raft.core.offline.ForcedClusterMarker;
@@ -70,6 +73,15 @@ public final class RaftNode extends AbstractNode {
         return open(environment, options, supplier, null);
     }
 
+    private static SupportedVersions versionsOfFounder(
+            NodeEnvironment environment, Options options, @Nullable ReplicaSetup replica, VersionRange program) {
+        VersionLimit limit = environment.versionLimit();
+        if (replica != null) {
+            limit = replica.node().hold().limitOfFounder(limit, environment.replica(), program);
+        }
+        return limit.ofFounder(options.protocolMax(), program);
+    }
+
     /** @param replica the setup of a replica of another group; null for a node with its default group */
     private static RaftNode open(
             NodeEnvironment environment,
@@ -108,9 +120,8 @@ public final class RaftNode extends AbstractNode {
                     opened.file,
                     opened.log.store(),
                     snapshots.newest() != null,
-                    () -> environment
-                            .versionLimit()
-                            .ofFounder(options.protocolMax(), machines.get().versions()),
+                    () -> versionsOfFounder(
+                            environment, options, replica, machines.get().versions()),
                     environment.wallNanos(),
                     replica != null);
             record = NodeStartup.raiseTerm(record, opened.file, snapshots.newest());

@@ -32,6 +32,7 @@ import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.jvm.ProblemSources;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.jvm.StartupReplay;
+import dev.huck.raft.core.platform.jvm.VersionHold;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
@@ -156,6 +157,7 @@ public final class CommandProcessingFixture {
                 new DiskSpaceMonitor(env, manualThread, 0),
                 new DiskBudget(env, options, manualThread).newReplica(),
                 new StartupReplay(),
+                new VersionHold(options),
                 new ProblemSources(),
                 new ClusterClock(env),
                 null);

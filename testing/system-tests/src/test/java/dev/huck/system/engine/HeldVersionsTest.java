@@ -21,6 +21,8 @@ import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.VersionRange;
+import dev.huck.raft.api.VersionStatus;
+import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.node.RaftNode;
 import java.io.DataInput;
@@ -31,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -40,7 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Changes a cluster that {@code protocolMax} holds at version 2 of a program with three versions. Version 2 is neither the
+ * Changes a cluster that {@code protocolMax} or {@code holdVersion} holds at version 2 of a program with three versions. Version 2 is neither the
  * oldest nor the newest, so a node can't guess it. {@code HeldRollingUpgradeIT} does the same with the released builds.
  */
 @Tag("ci")
@@ -168,6 +171,57 @@ class HeldVersionsTest {
         assertEquals(3, node("a").status().members().size());
     }
 
+    @Test
+    void holdKeepsTheProtocolTooWhenItsNodesAreReplacedOrRestored() throws Exception {
+        startHeldNode(5);
+        assertRaiseRefused("node a has the option --protocol-max");
+        restart("a", NEW, options -> options.holdVersion(true));
+        assertHeld("a", Groups.DEFAULT, 1);
+        Path backup = backUp("a");
+        kill("a");
+        start("a", "restored", NEW, options -> options.holdVersion(true).restore(backup));
+        assertHeld("a", Groups.DEFAULT, 2);
+
+        start("b", "b", NEW, options -> options.holdVersion(true).join(node("a").address()));
+        awaitVoters(2);
+        Await.until(
+                "b to hold the protocol",
+                () -> member(node("a"), "b").protocol().newest() == protocol);
+        restart("a", NEW, 0);
+        Await.until("the offer of a", () -> member(node("b"), "a").machine().equals(NEW));
+        assertHeld("b", Groups.DEFAULT, 3);
+        int newest = SupportedVersions.NEWEST_PROTOCOL;
+        assertEquals(
+                new VersionStatus(HELD, 3, protocol, newest, List.of("b"), List.of(Groups.DEFAULT)),
+                done(node("a").clusterHealth()).versions());
+        String info = send("a", Groups.DEFAULT, "INFO", "raft").asString();
+        assertTrue(info.contains("raft_version_in_use:2\r\nraft_version_supported:3\r\nraft_version_held:yes"), info);
+
+        assertEquals("OK", send("a", Groups.DEFAULT, "RAFT", "VERSION", "RAISE").asString());
+        assertEquals(
+                new VersionStatus(3, 3, newest, newest, List.of(), List.of()),
+                done(node("b").clusterHealth()).versions());
+    }
+
+    @Test
+    void newHeldClusterHasTheNewestVersionAndHoldsEachUpgrade() throws Exception {
+        protocol = SupportedVersions.NEWEST_PROTOCOL;
+        start("a", "a", OLD, options -> options.holdVersion(true));
+        assertHeld("a", Groups.DEFAULT, 1);
+        assertEquals(HELD, done(node("a").raiseVersion()).inUse());
+        restart("a", NEW, options -> options.holdVersion(true));
+        assertHeld("a", Groups.DEFAULT, 2);
+        assertEquals(3, done(node("a").raiseVersion()).inUse());
+    }
+
+    private void assertRaiseRefused(String reason) {
+        String error = String.valueOf(assertThrows(
+                        CompletionException.class,
+                        () -> node("a").raiseVersion().toCompletableFuture().join())
+                .getMessage());
+        assertTrue(error.contains(reason), error);
+    }
+
     /** Creates the cluster with the old program, and upgrades its only node. */
     private void startHeldNode(int held) throws Exception {
         protocol = held;
@@ -184,12 +238,14 @@ class HeldVersionsTest {
     }
 
     private void restart(String id, VersionRange versions, int protocolMax) {
+        restart(id, versions, options -> options.protocolMax(protocolMax));
+    }
+
+    private void restart(String id, VersionRange versions, Consumer<Options.Builder> more) {
         String address = node(id).address();
         Path directory = Objects.requireNonNull(directories.get(id));
         node(id).close();
-        start(id, id, versions, options -> options.address(address)
-                .directory(directory)
-                .protocolMax(protocolMax));
+        start(id, id, versions, options -> more.accept(options.address(address).directory(directory)));
     }
 
     private Node start(String id, String directory, VersionRange versions, Consumer<Options.Builder> more) {

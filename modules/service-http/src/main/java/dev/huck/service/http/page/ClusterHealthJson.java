@@ -3,6 +3,7 @@ package dev.huck.service.http.page;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.huck.raft.api.ClusterHealth;
 import dev.huck.raft.api.NodeProblem;
+import dev.huck.raft.api.VersionStatus;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -58,6 +59,16 @@ final class ClusterHealthJson {
             json.writeEndObject();
         }
         json.writeEndArray();
+        writeVersions(json, health.versions());
+        json.writeEndObject();
+    }
+
+    private static void writeVersions(JsonGenerator json, VersionStatus versions) throws IOException {
+        json.writeObjectFieldStart("versions");
+        json.writeNumberField("in_use", versions.inUse());
+        json.writeNumberField("supported", versions.supported());
+        writeStrings(json, "held_by", versions.heldBy());
+        json.writeBooleanField("behind", !versions.groupsBehind().isEmpty());
         json.writeEndObject();
     }
 

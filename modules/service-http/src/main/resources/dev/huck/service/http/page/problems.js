@@ -50,6 +50,15 @@ function backupAge(cluster) {
   return without.length ? `No backup has been written yet by ${listOf(without)}.` : `The last backup is ${span(1000 * Math.max(...ages))} old.`;
 }
 
+/** Says nothing about a program that has only one version, unless that version is held. */
+function versionInUse(versions) {
+  if (!versions?.in_use) return '';
+  const { in_use: inUse, supported, held_by: heldBy, behind } = versions;
+  if (!heldBy.length) return inUse > 1 ? `Version ${inUse} of the commands is in use.` : '';
+  const next = behind ? ' RAFT VERSION RAISE completes the upgrade once all nodes run the new program.' : '';
+  return `Version ${inUse} of the commands is in use, and held by ${listOf(heldBy)}. All nodes support version ${supported}.${next}`;
+}
+
 export function showProblems(cluster) {
   const problems = [...groupProblems(cluster), ...nodeProblems(cluster)];
   const list = byId('problems');
@@ -60,6 +69,9 @@ export function showProblems(cluster) {
     setText(item, text);
   });
   setText(byId('backup'), backupAge(cluster));
+  const version = versionInUse(cluster.health?.versions);
+  byId('versions').hidden = !version;
+  setText(byId('versions'), version);
 }
 
 export function showStandby(state) {

@@ -136,6 +136,18 @@ class StatusPageBrowserTest {
         assertEquals(List.of(), browser.consoleErrors());
     }
 
+    @Test
+    void holdOfTheVersionIsShownUntilItIsRaised() throws IOException {
+        cluster = TestCluster.of(1, NoOpMachine::new)
+                .options(each -> each.id("n" + ++nodeCount).holdVersion(true));
+        start();
+        open(0);
+        browser.awaitText("#versions", "Version 1 of the commands is in use, and held by n1.");
+        cluster.node(0).raiseVersion().toCompletableFuture().join();
+        HeadlessBrowser.await("no hold", () -> browser.text("#versions").isEmpty());
+        assertEquals(List.of(), browser.consoleErrors());
+    }
+
     /** Nodes n1 and n4 are in zone a, n2 and n5 in zone b, and n3 and n6 in zone c. */
     private void startInZones(Path backups) throws IOException {
         cluster = TestCluster.of(6, NoOpMachine::new).options(each -> {

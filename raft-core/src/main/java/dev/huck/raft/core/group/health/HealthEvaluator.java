@@ -7,6 +7,7 @@ import dev.huck.raft.api.ClusterHealth.Problem;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.NodeProblem;
+import dev.huck.raft.api.VersionStatus;
 import dev.huck.raft.core.group.health.ReplicaState.Condition;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
@@ -44,7 +45,7 @@ final class HealthEvaluator {
         this.overdue = overdue;
     }
 
-    ClusterHealth evaluate() {
+    ClusterHealth evaluate(VersionStatus versions) {
         Map<Long, Map<String, ReplicaState>> byGroup = new TreeMap<>();
         replies.forEach((node, report) -> report.replicas()
                 .forEach(replica -> byGroup.computeIfAbsent(replica.groupId(), id -> new TreeMap<>())
@@ -68,7 +69,7 @@ final class HealthEvaluator {
         List<GroupHealth> groups = new ArrayList<>();
         groups.add(group(Groups.DEFAULT, null, voters, byGroup.getOrDefault(0L, Map.of())));
         groups.addAll(others.values());
-        return new ClusterHealth(nodes(), groups, problems());
+        return new ClusterHealth(nodes(), groups, problems(), versions);
     }
 
     /** Several nodes may report the same problem of one node, whose own description is preferred. */

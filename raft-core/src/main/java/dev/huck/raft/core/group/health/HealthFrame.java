@@ -54,7 +54,9 @@ record HealthFrame(
         /** The reply may have states that were collected for a recent request. */
         PERIODIC_REQUEST,
         FRESH_REQUEST,
-        REPLY
+        REPLY,
+        /** Ends the receiver's hold of the versions, if {@link #poll} is its {@link ProgramReport#run}. Gets no reply. */
+        RELEASE_REQUEST
     }
 
     /** The store ids of the member that passes a frame on, and of the member for which the frame is meant. */
@@ -81,7 +83,7 @@ record HealthFrame(
             if (details != null) {
                 write(out, details, report);
             }
-            if (poll == LARGE_PROBE && type != Type.REPLY) {
+            if (poll == LARGE_PROBE && type == Type.PERIODIC_REQUEST) {
                 out.write(new byte[PADDING_BYTES]);
             }
             out.writeInt(0);
@@ -109,6 +111,10 @@ record HealthFrame(
         for (Map.Entry<String, LinkState> link : report.links().entrySet()) {
             out.writeUTF(link.getKey());
             out.writeByte(LINK_STATES.indexOf(link.getValue()));
+        }
+        ProgramReport program = report.program();
+        if (program != null) {
+            program.writeTo(out);
         }
     }
 
@@ -175,7 +181,7 @@ record HealthFrame(
         for (int left = in.readInt(); left > 0; left--) {
             links.put(in.readUTF(), readConstant(in, LINK_STATES));
         }
-        return new NodeReport(replicas, details, problems, links);
+        return new NodeReport(replicas, details, problems, links, in.available() == 0 ? null : ProgramReport.read(in));
     }
 
     private static NodeProblem.Kind kindOf(String label) {

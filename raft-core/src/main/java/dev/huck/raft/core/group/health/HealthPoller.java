@@ -6,9 +6,11 @@ import dev.huck.raft.api.ClusterHealth.Problem;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.VersionStatus;
 import dev.huck.raft.core.engine.ClusterHealthSource;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.jvm.VersionHold;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +61,11 @@ public final class HealthPoller implements ClusterHealthSource {
 
         NodeReport report();
 
+        /** See {@link ProgramReport#run}. */
+        long run();
+
+        VersionHold hold();
+
         /** See {@link dev.huck.raft.core.engine.ClusterAdmin#peers}, which all versions answer. */
         CompletionStage<List<Map.Entry<String, String>>> peers();
 
@@ -77,6 +85,7 @@ public final class HealthPoller implements ClusterHealthSource {
     private final EventThread thread;
     private final LinkMonitor links;
     private final HealthResponder responder;
+    private final VersionRaiser raiser;
     private final Set<CompletableFuture<ClusterHealth>> unanswered = ConcurrentHashMap.newKeySet();
     private final List<CompletableFuture<ClusterHealth>> nextCallers = new ArrayList<>();
     /** The store ids of the members that missed the last poll, for which the next poll waits only briefly. */
@@ -98,6 +107,7 @@ public final class HealthPoller implements ClusterHealthSource {
         this.thread = thread;
         this.links = new LinkMonitor(node::nanoTime);
         this.responder = new HealthResponder(node, thread, links, this::beginIfDue);
+        this.raiser = new VersionRaiser(node, thread, responder, () -> pollFor(new CompletableFuture<>()));
         this.lastNumber = firstNumber & (Long.MAX_VALUE >> 1);
     }
 
@@ -112,17 +122,34 @@ public final class HealthPoller implements ClusterHealthSource {
 
     @Override
     public CompletionStage<ClusterHealth> poll() {
+        return call(this::pollFor);
+    }
+
+    @Override
+    public CompletionStage<VersionStatus> raiseVersion() {
+        return call(raiser::raise).thenApply(ClusterHealth::versions);
+    }
+
+    private CompletionStage<ClusterHealth> call(Consumer<CompletableFuture<ClusterHealth>> onThread) {
         CompletableFuture<ClusterHealth> caller = new CompletableFuture<>();
         unanswered.add(caller);
         if (isClosed) {
             close();
         } else {
-            thread.execute(() -> {
-                nextCallers.add(caller);
-                begin();
-            });
+            thread.execute(() -> onThread.accept(caller));
         }
         return caller;
+    }
+
+    private void pollFor(CompletableFuture<ClusterHealth> caller) {
+        nextCallers.add(caller);
+        begin();
+    }
+
+    @Override
+    public VersionStatus lastVersions() {
+        ClusterHealth last = last();
+        return last == null ? VersionStatus.UNKNOWN : last.versions();
     }
 
     @Override
@@ -179,6 +206,8 @@ public final class HealthPoller implements ClusterHealthSource {
             responder.sendToMember(detour.to(), bytes);
         } else if (frame.type() == HealthFrame.Type.REPLY) {
             onReply(frame);
+        } else if (frame.type() == HealthFrame.Type.RELEASE_REQUEST) {
+            raiser.onReleaseRequest(frame.poll());
         } else {
             responder.onRequest(frame);
         }
@@ -308,7 +337,8 @@ public final class HealthPoller implements ClusterHealthSource {
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
         boolean areLinksSettled = addOwnLinks(poll);
-        ClusterHealth health = new HealthEvaluator(directory, poll, overdue).evaluate();
+        MemberPrograms programs = new MemberPrograms(poll);
+        ClusterHealth health = new HealthEvaluator(directory, poll, overdue).evaluate(programs.status());
         Map<String, Long> leaderless = new HashMap<>();
         boolean isElecting = false;
         for (GroupHealth group : health.groups()) {
@@ -330,6 +360,7 @@ public final class HealthPoller implements ClusterHealthSource {
         long interval = isIdle ? IDLE_INTERVAL_NANOS : INTERVAL_NANOS;
         schedule(nextCallers.isEmpty() ? interval : 0, this::begin);
         node.polled(health, directory);
+        raiser.onPolled(poll, programs, health);
         poll.callers.forEach(caller -> caller.complete(health));
         unanswered.removeIf(CompletableFuture::isDone);
     }

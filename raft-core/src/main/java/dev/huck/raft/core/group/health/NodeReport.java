@@ -11,12 +11,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param details null from a node of an earlier release, which reports only its replicas
  * @param links by the id of the other member
+ * @param program null from a node of an earlier release
  */
 public record NodeReport(
         List<ReplicaState> replicas,
         @Nullable NodeDetails details,
         List<NodeProblem> problems,
-        Map<String, LinkState> links) {
+        Map<String, LinkState> links,
+        @Nullable ProgramReport program) {
     /** The report in a request. */
     static final NodeReport EMPTY = of(List.of());
 
@@ -26,15 +28,19 @@ public record NodeReport(
     }
 
     public NodeReport(List<ReplicaState> replicas, NodeDetails details, List<NodeProblem> problems) {
-        this(replicas, details, problems, Map.of());
+        this(replicas, details, problems, Map.of(), null);
+    }
+
+    public NodeReport withProgram(ProgramReport own) {
+        return new NodeReport(replicas, details, problems, links, own);
     }
 
     NodeReport withLinks(Map<String, LinkState> states) {
-        return new NodeReport(replicas, details, problems, states);
+        return new NodeReport(replicas, details, problems, states, program);
     }
 
     /** Returns the report of a node of an earlier release. */
     static NodeReport of(List<ReplicaState> replicas) {
-        return new NodeReport(replicas, null, List.of(), Map.of());
+        return new NodeReport(replicas, null, List.of(), Map.of(), null);
     }
 }

@@ -102,9 +102,14 @@ public record Member(
             boolean mayDowngrade = holdsVersions(protocolMax);
             return new SupportedVersions(
                     1,
-                    mayDowngrade ? protocolMax : NEWEST_PROTOCOL,
+                    protocolUpTo(protocolMax),
                     machine.oldest(),
                     mayDowngrade ? Math.max(machine.oldest(), Math.min(inUse, machine.newest())) : machine.newest());
+        }
+
+        /** Returns the newest protocol of a node with this {@code Options.protocolMax}. */
+        public static int protocolUpTo(int protocolMax) {
+            return holdsVersions(protocolMax) ? protocolMax : NEWEST_PROTOCOL;
         }
 
         /** Whether a node with this {@code Options.protocolMax} keeps the versions in use from rising. */

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param budget memory for commands and replies in progress
  * @param disk this replica's part of the node's disk budget
  * @param replay shared by all replicas of the node
+ * @param hold shared by all replicas of the node
  * @param problems finds the problems that the node reports to the other members
  * @param clock the time of day that the node believes
  * @param heap monitors the heap; null if the heap can't be measured
@@ -32,6 +33,7 @@ public record ProcessResources(
         DiskSpaceMonitor space,
         ReplicaDiskUsage disk,
         StartupReplay replay,
+        VersionHold hold,
         ProblemSources problems,
         ClusterClock clock,
         @Nullable HeapMonitor heap) {
@@ -49,6 +51,7 @@ public record ProcessResources(
                 new DiskSpaceMonitor(environment, files, options.diskWarningBytes()),
                 new DiskBudget(environment, options, files).newReplica(),
                 new StartupReplay(),
+                new VersionHold(options),
                 new ProblemSources(),
                 new ClusterClock(environment),
                 environment
@@ -70,6 +73,7 @@ public record ProcessResources(
                 new DiskSpaceMonitor(replica, replicaFiles, replicaOptions.diskWarningBytes()),
                 disk.budget().newReplica(),
                 replay,
+                hold,
                 problems.forReplica(),
                 clock,
                 heap);

@@ -221,7 +221,7 @@ final class RaftGroupComponents {
                 thread,
                 peers,
                 self.at(self.address(), SupportedVersions.of(options.protocolMax(), machine.versions())),
-                SupportedVersions.holdsVersions(options.protocolMax()),
+                host.hold(),
                 program,
                 new RegistrationHost(raft, loop, host.replay(), failed));
         this.bootstrap = new ClusterBootstrap(

@@ -14,6 +14,7 @@ import dev.huck.raft.core.model.message.JoinMessage.JoinReply;
 import dev.huck.raft.core.model.message.JoinMessage.JoinRequest;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.jvm.VersionHold;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
 import dev.huck.raft.core.replica.peer.ClusterContactAddresses;
@@ -43,9 +44,8 @@ public final class SelfRegistration {
     private final PeerMessenger peers;
     /** This node, with all versions that it supports. */
     private final Member self;
-    /** Whether this node offers no newer version of the state machine's commands than the one in use. */
-    private final boolean holdsVersion;
 
+    private final VersionHold hold;
     private final ProgramSummary program;
     private final Host host;
 
@@ -101,7 +101,7 @@ public final class SelfRegistration {
             EventThread thread,
             PeerMessenger peers,
             Member self,
-            boolean holdsVersion,
+            VersionHold hold,
             ProgramSummary program,
             Host host) {
         this.program = program;
@@ -109,7 +109,7 @@ public final class SelfRegistration {
         this.thread = thread;
         this.peers = peers;
         this.self = self;
-        this.holdsVersion = holdsVersion;
+        this.hold = hold;
         this.host = host;
     }
 
@@ -355,7 +355,7 @@ public final class SelfRegistration {
     private boolean isMemberEntryOutdated() {
         Configuration configuration = host.status().configuration();
         Member recorded = configuration.member(self.storeId());
-        return isOutdated(recorded, unlimited(configuration)) || isOutdated(recorded, announced(configuration));
+        return isOutdated(recorded, self) || isOutdated(recorded, announced(configuration));
     }
 
     private static boolean isOutdated(@Nullable Member recorded, Member actual) {
@@ -435,10 +435,6 @@ public final class SelfRegistration {
                 && (!seen.removed() || joinAddresses != null);
     }
 
-    private Member unlimited(Configuration configuration) {
-        return holdsVersion ? self.withMachineUpTo(configuration.machine()) : self;
-    }
-
     /** Returns this node as it may be announced now, and lets it raise the version in use as far. */
     private Member offer(Configuration configuration) {
         Member announced = announced(configuration);
@@ -450,14 +446,18 @@ public final class SelfRegistration {
     private Member announced(Configuration configuration) {
         Member recorded = configuration.member(self.storeId());
         if (recorded == null) {
-            return unlimited(configuration);
+            return within(VersionLimit.NONE, configuration);
         }
         Member.SupportedVersions before = recorded.versions();
-        Member.SupportedVersions offered = environment
-                .versionLimit()
-                .atLeast(before.protocolMax(), configuration.machine())
-                .apply(unlimited(configuration).versions());
-        return self.at(self.address(), host.hasReplayed() ? offered : offered.withMachineUpTo(before.machineMax()));
+        Member offered = within(
+                environment.versionLimit().atLeast(before.protocolMax(), configuration.machine()), configuration);
+        return host.hasReplayed() ? offered : offered.withMachineUpTo(before.machineMax());
+    }
+
+    /** Returns this node with the versions that both a limit and its hold allow. */
+    private Member within(VersionLimit limit, Configuration configuration) {
+        VersionLimit held = hold.limit(limit, environment.replica(), configuration);
+        return self.at(self.address(), held.apply(self.versions()));
     }
 
     private void announceOnce() {
@@ -468,6 +468,7 @@ public final class SelfRegistration {
             return;
         }
         if (!isOutdated(seen.configuration().member(self.storeId()), announced) && !needsLeader()) {
+            retry = MIN_RETRY_NANOS;
             thread.schedule(MIN_RETRY_NANOS, this::announceOnce);
             return;
         }

@@ -28,6 +28,7 @@ public record AclScope(@Nullable String group, boolean needsAllGroups) {
             "raft|read",
             "raft|health",
             "raft|canstop",
+            "raft|version|status",
             "raft|group|list",
             "raft|group|names",
             "raft|group|status");

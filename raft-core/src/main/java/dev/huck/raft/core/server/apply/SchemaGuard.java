@@ -5,6 +5,7 @@ import dev.huck.raft.core.model.entry.SchemaAnnouncement;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.IoErrors;
+import dev.huck.raft.core.platform.jvm.VersionHold;
 import dev.huck.raft.core.platform.storage.SchemaFile;
 import dev.huck.raft.core.server.machine.InternalClient;
 import dev.huck.raft.core.server.machine.ReplicatedState;
@@ -27,6 +28,7 @@ final class SchemaGuard {
     private final long self;
     private final ReplicatedState state;
     private final NodeEnvironment environment;
+    private final VersionHold hold;
     private final EventThread machineThread;
     private final EventThread fileThread;
     private final ConnectedClients clients;
@@ -44,12 +46,14 @@ final class SchemaGuard {
             long self,
             ReplicatedState state,
             NodeEnvironment environment,
+            VersionHold hold,
             EventThread machineThread,
             EventThread fileThread,
             ConnectedClients clients) {
         this.self = self;
         this.state = state;
         this.environment = environment;
+        this.hold = hold;
         this.machineThread = machineThread;
         this.fileThread = fileThread;
         this.clients = clients;
@@ -60,7 +64,7 @@ final class SchemaGuard {
     void checkSavedSchema() throws IOException {
         if (!environment.isLogVolatile()) {
             saved = SchemaFile.read(environment.disk());
-            SchemaTable.check(state.machine(), saved.schema(), saved.hasOtherMembers());
+            SchemaTable.check(state.machine(), saved.schema(), saved.hasOtherMembers() || mayGoBack());
         }
     }
 
@@ -101,11 +105,15 @@ final class SchemaGuard {
         boolean hasOtherMembers =
                 configuration.members().size() > 1 && !table.recorded().isEmpty();
         if (hasOtherMembers != saved.hasOtherMembers() || !table.recorded().equals(saved.schema())) {
-            SchemaTable.check(state.machine(), table.recorded(), hasOtherMembers);
+            SchemaTable.check(state.machine(), table.recorded(), hasOtherMembers || mayGoBack());
             save(new SchemaFile(table.recorded(), hasOtherMembers));
         }
         announceIfNeeded();
-        isAnnounced = dueAnnouncement() == null;
+    }
+
+    /** Whether the previous program may return, and must then read this one's writes as if it had run beside it. */
+    private boolean mayGoBack() {
+        return hold.reason() == VersionHold.Reason.UNTIL_RAISED;
     }
 
     /** Whether the log is replayed, and this node need not announce its schema. Thread-safe. */
@@ -116,6 +124,11 @@ final class SchemaGuard {
     /** Returns the recorded schema; empty if there is none, and until the log is replayed. Thread-safe. */
     String recordedSchema() {
         return recordedSchema;
+    }
+
+    /** Returns the schema of this node's program. Thread-safe. */
+    String ownSchema() {
+        return ownSchema;
     }
 
     private void save(SchemaFile file) {
@@ -130,13 +143,15 @@ final class SchemaGuard {
     }
 
     private void announceIfNeeded() {
-        if (isAnnouncing || !state.clients().schemas().needsAnnouncement(self, ownSchema)) {
+        SchemaAnnouncement due = dueAnnouncement();
+        boolean isComplete = due == null && !state.clients().schemas().needsAnnouncement(self, ownSchema);
+        isAnnounced = isComplete || (due == null && !hold.isUndecided(environment.replica()));
+        if (isAnnouncing || isComplete) {
             return;
         }
         isAnnouncing = true;
-        SchemaAnnouncement due = dueAnnouncement();
         if (due == null) {
-            // An idle group has no batch in which it would notice that the default group has recorded another schema.
+            // An idle group has no batch in which it would notice the end of a hold, or the default group's new schema.
             scheduleRetry();
             return;
         }
@@ -149,10 +164,16 @@ final class SchemaGuard {
 
     /**
      * Returns what this member has to announce now, or null. A replica of the default kind announces the cluster's schema,
-     * so that nodes with the older program can still join its group. It never withdraws the schema of its own program.
+     * so that nodes with the older program can still join its group. It never withdraws the schema of its own program. A
+     * member that holds the version does withdraw it.
      */
     private @Nullable SchemaAnnouncement dueAnnouncement() {
         SchemaTable table = state.clients().schemas();
+        if (keepsRecordedSchema(table)) {
+            return table.needsAnnouncement(self, table.recorded())
+                    ? new SchemaAnnouncement(self, table.recorded())
+                    : null;
+        }
         if (!table.needsAnnouncement(self, ownSchema)) {
             return null;
         }
@@ -162,6 +183,14 @@ final class SchemaGuard {
         }
         boolean isDue = !ofCluster.isEmpty() && table.needsAnnouncement(self, ofCluster);
         return isDue ? new SchemaAnnouncement(self, ofCluster) : null;
+    }
+
+    /** A held group records only its first schema, and only if that schema has no additions of a version that is not in use. */
+    private boolean keepsRecordedSchema(SchemaTable table) {
+        return hold.holds(environment.replica())
+                && (!table.recorded().isEmpty()
+                        || state.machine().versions().newest()
+                                > state.configuration().machine());
     }
 
     private void scheduleRetry() {

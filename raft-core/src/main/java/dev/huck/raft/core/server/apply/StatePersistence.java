@@ -49,7 +49,8 @@ public final class StatePersistence {
         this.stepPolicies = executor.policies();
         NodeEnvironment env = host.environment();
         this.outcomes = new OutcomeWriter(executor.outcomes(), env, machineThread, host.files());
-        this.schemas = new SchemaGuard(shared.digestChannel().self(), state, env, machineThread, host.files(), clients);
+        this.schemas = new SchemaGuard(
+                shared.digestChannel().self(), state, env, host.hold(), machineThread, host.files(), clients);
         this.versionSnapshots = new VersionSnapshotTrigger(replicator);
         this.snapshots = new SnapshotTaker(
                 state, snapshotStore, snapshotThread, replicator, env::nanoTime, this::onSnapshotSaved);
@@ -133,6 +134,11 @@ public final class StatePersistence {
     /** Returns the schema that all members ran last; empty if there is none, and until the log is replayed. Thread-safe. */
     public String recordedSchema() {
         return schemas.recordedSchema();
+    }
+
+    /** Returns the schema of this node's program; empty if it has none. Thread-safe. */
+    public String ownSchema() {
+        return schemas.ownSchema();
     }
 
     /** Sets the listener that gets the outcomes of applied entries, on the state machine thread. It must not block. */

@@ -155,7 +155,7 @@ final class InfoCommand {
         sections.put("CPU", lines(InfoStatistics::cpu));
         sections.put("Cluster", lines(line -> clusterMode(client, line)));
         if (starting == null) {
-            sections.put("Raft", lines(line -> raft(status, line)));
+            sections.put("Raft", lines(line -> raft(client, status, line)));
         }
         return sections;
     }
@@ -204,7 +204,7 @@ final class InfoCommand {
         sections.put("Latencystats", lines(line -> InfoStatistics.latencies(tallies, line)));
         sections.put("Cluster", lines(line -> clusterMode(client, line)));
         sections.put("Raft", lines(line -> {
-            raft(status, line);
+            raft(client, status, line);
             client.runner().reportSessionStats(line);
         }));
         Map<String, String> groups = lines(line -> groups(client, line));
@@ -360,7 +360,7 @@ final class InfoCommand {
         }
     }
 
-    private void raft(NodeStatus status, BiConsumer<String, Object> line) {
+    private void raft(GroupChannel client, NodeStatus status, BiConsumer<String, Object> line) {
         line.accept("raft_node_id", status.id());
         line.accept("raft_cluster_id", Long.toHexString(status.clusterId()));
         line.accept("raft_state", status.clusterId() == 0 ? "uninitialized" : "up");
@@ -388,6 +388,7 @@ final class InfoCommand {
                     "id=" + member.id() + ",voting=" + (member.voter() ? "yes" : "no") + ",addr="
                             + host(member.address()) + ",port=" + port(member.address()));
         }
+        VersionCommands.info(client, status).forEach((name, value) -> line.accept("raft_" + name, value));
         line.accept("raft_current_index", status.lastIndex());
         line.accept("raft_commit_index", status.commitIndex());
         line.accept("raft_last_applied_index", status.appliedIndex());

@@ -47,6 +47,7 @@ final class RaftSubcommands {
         ClientSessionCommands.declare(table);
         GroupCommands.declare(table);
         HealthCommands.declare(table);
+        VersionCommands.declare(table);
     }
 
     private static CommandSpec spec(String subcommand, Arity arity) {

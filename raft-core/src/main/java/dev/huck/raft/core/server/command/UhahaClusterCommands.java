@@ -39,7 +39,7 @@ final class UhahaClusterCommands {
         table.add(
                 CommandSpec.of("raft|info", Arity.atLeast(1))
                         .help("Returns the statistics whose names match a pattern, or all.", "[pattern ...]"),
-                BuiltInCommandHandler.answer(this::info));
+                (client, command) -> client.answer(reply -> info(client, command, reply), command));
         table.container("raft|server", "Shows and changes the members.");
         table.add(
                 CommandSpec.of("raft|server|list", Arity.arity(2)).help("Returns the members."),
@@ -113,9 +113,10 @@ final class UhahaClusterCommands {
         }
     }
 
-    private void info(Command command, Reply reply) {
+    private void info(GroupChannel client, Command command, Reply reply) {
         NodeStatus status = cluster.status();
         Map<String, String> all = new TreeMap<>(cluster.stats());
+        all.putAll(VersionCommands.info(client, status));
         all.put("id", status.id());
         all.put(
                 "voter",

@@ -10,6 +10,7 @@ import dev.huck.raft.api.ClusterHealth.Problem;
 import dev.huck.raft.api.ConfigurationInfo;
 import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.Voting;
@@ -18,6 +19,7 @@ import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.model.group.NodeAttributes;
 import dev.huck.raft.core.model.group.ReplicaRecord;
+import dev.huck.raft.core.platform.jvm.VersionHold;
 import dev.huck.raft.core.testing.ManualEventThread;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -84,6 +86,16 @@ class HealthPollerTest {
         @Override
         public GroupDirectory directory() {
             return directory;
+        }
+
+        @Override
+        public long run() {
+            return 0;
+        }
+
+        @Override
+        public VersionHold hold() {
+            return new VersionHold(Options.builder().build());
         }
 
         @Override

@@ -8,10 +8,12 @@ import dev.huck.raft.api.ConfigurationInfo;
 import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.NodeProblem;
 import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.Voting;
 import dev.huck.raft.core.model.group.GroupDirectory;
+import dev.huck.raft.core.platform.jvm.VersionHold;
 import dev.huck.raft.core.testing.ManualEventThread;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -139,6 +141,16 @@ final class PolledCluster {
         @Override
         public GroupDirectory directory() {
             return directory;
+        }
+
+        @Override
+        public long run() {
+            return 0;
+        }
+
+        @Override
+        public VersionHold hold() {
+            return new VersionHold(Options.builder().build());
         }
 
         @Override

@@ -57,6 +57,7 @@ final class ClientRequestProcessorTest {
                         null,
                         null,
                         null,
+                        null,
                         new ProblemSources(),
                         new ClusterClock(shell.environment),
                         null),

@@ -22,6 +22,7 @@ import dev.huck.raft.core.model.message.PeerMessage;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.raft.core.platform.jvm.VersionHold;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
@@ -88,7 +89,7 @@ class SelfRegistrationTest {
                 thread,
                 peers,
                 self,
-                false,
+                new VersionHold(Options.builder().build()),
                 new ProgramSummary("counter", List.of("inc")),
                 new SelfRegistration.Host() {
                     @Override
