@@ -98,8 +98,9 @@ final class DeterministicOrderModule extends SimpleModule {
             serializer.serializeWithType(sorted(value, out, provider), out, provider, type);
         }
 
+        /** A checksum does not depend on the order. */
         private static Object sorted(Object value, JsonGenerator out, SerializerProvider provider) throws IOException {
-            return out instanceof HashingGenerator hashing && !hashing.isSorting()
+            return out instanceof HashingGenerator
                     ? value
                     : DeterministicIterationOrder.sorted(out.getCodec(), provider, value);
         }

@@ -5,12 +5,12 @@ import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Snapshot;
-import dev.huck.raft.api.StateChecksum;
 import java.io.ByteArrayInputStream;
 import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /** A typed service whose implementation keeps its own state on disk. The timers are stored in the commit point. */
@@ -88,22 +88,10 @@ final class DiskServiceMachine extends ServiceMachine implements DiskState {
     @Override
     public Optional<ComparableState> comparableState() {
         ComparableState pending = JsonChecksum.capture(timers::addTo);
-        if (!(store instanceof ComparableStore comparable)) {
-            return Optional.of(pending);
-        }
-        ComparableState data = comparable.comparableState();
-        return Optional.of(new ComparableState() {
-            @Override
-            public void addTo(StateChecksum checksum) throws IOException {
-                data.addTo(checksum);
-                pending.addTo(checksum);
-            }
-
-            @Override
-            public void discard() {
-                data.discard();
-            }
-        });
+        return Optional.of(
+                store instanceof ComparableStore data
+                        ? ComparableState.allOf(List.of(data.comparableState(), pending))
+                        : pending);
     }
 
     @Override

@@ -16,18 +16,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class FieldFingerprint {
     private final JsonMapper json;
-    private final int version;
+    private final AddedFields added;
     private final Map<JavaType, Integer> numbers = new HashMap<>();
     private long hash;
 
-    private FieldFingerprint(JsonMapper json, int version) {
+    private FieldFingerprint(JsonMapper json, AddedFields added) {
         this.json = json;
-        this.version = version;
+        this.added = added;
     }
 
-    /** Leaves out the fields and subclasses that a later version than {@code version} adds. */
-    static long of(JsonMapper json, JavaType type, int version) {
-        FieldFingerprint fingerprint = new FieldFingerprint(json, version);
+    /** Leaves out the fields and subclasses whose version is pending. */
+    static long of(JsonMapper json, JavaType type, AddedFields added) {
+        FieldFingerprint fingerprint = new FieldFingerprint(json, added);
         fingerprint.add(type);
         return fingerprint.hash;
     }
@@ -57,7 +57,7 @@ final class FieldFingerprint {
     private void addClass(JavaType type) {
         if (SealedTypeIntrospector.handles(type.getRawClass())) {
             SealedTypeIntrospector.implementations(type.getRawClass())
-                    .filter(each -> SinceModule.since(each) <= version)
+                    .filter(each -> !added.isPending(each))
                     .sorted(Comparator.comparing(StoredNames::of))
                     .forEach(each -> add(json.getTypeFactory().constructSpecializedType(type, each)));
             return;
@@ -68,7 +68,7 @@ final class FieldFingerprint {
                 .getAnnotation(JsonIgnoreProperties.class));
         for (Map.Entry<String, AnnotatedMember> field :
                 new TreeMap<>(JsonRoundTripCheck.declaredFields(json, type)).entrySet()) {
-            if (SinceModule.since(field.getValue().getAnnotated()) <= version) {
+            if (!added.isPending(field.getValue().getAnnotated())) {
                 hash = Hashes.of(hash, Hashes.of(field.getKey()));
                 addIgnored(field.getValue().getAnnotation(JsonIgnoreProperties.class));
                 add(field.getValue().getType());

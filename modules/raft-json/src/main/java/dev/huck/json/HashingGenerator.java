@@ -28,9 +28,6 @@ import org.jspecify.annotations.Nullable;
  * changes if a program removes a field. The entries of a map whose keys are records are treated likewise.
  */
 final class HashingGenerator extends GeneratorBase {
-    /** In place of a version: a field with {@code @Since} counts if it is used, as in an argument. */
-    static final int USED_FIELDS = 0;
-
     /** These tell apart values of different kinds that have the same bits. They are part of stored checksums. */
     private static final int NULL = 1, BOOLEAN = 2, INTEGER = 3, FLOATING = 4, TEXT = 5, OBJECT = 6, SIZE = 7, KEY = 8;
 
@@ -64,8 +61,6 @@ final class HashingGenerator extends GeneratorBase {
         }
     }
 
-    private final int version;
-    private final boolean isSorting;
     private Container container;
 
     /** The path and location of the next value, unless that is in an array. */
@@ -74,27 +69,17 @@ final class HashingGenerator extends GeneratorBase {
     private long location;
     private long total;
 
-    /**
-     * Creates a generator for one value.
-     *
-     * @param version fields that a later version adds are left out
-     * @param isSorting whether hash collections are written in sorted order, which only Jackson's object ids need
-     */
     @SuppressWarnings("deprecation") // the newer constructor needs the buffers of a generator that writes
-    HashingGenerator(ObjectCodec json, StatePath root, int version, boolean isSorting) {
+    HashingGenerator(ObjectCodec json, StatePath root) {
         super(0, json);
-        this.version = version;
-        this.isSorting = isSorting;
         container = new Container(null, Kind.OBJECT, root, 0);
         path = root;
     }
 
-    int serviceVersion() {
-        return version;
-    }
-
-    boolean isSorting() {
-        return isSorting;
+    /** Jackson asks this only when it writes an object id. Those ids depend on the order of hash collections. */
+    @Override
+    public boolean canWriteObjectId() {
+        throw new UnsupportedOperationException("a state with @JsonIdentityInfo can't be compared");
     }
 
     /** Returns the hash of everything that was written. */

@@ -32,14 +32,16 @@ final class JsonChecksum {
 
     private final JsonMapper json;
     private final Object state;
+    private final AddedFields added;
     private final Map<VersionedType, Long> fingerprints = new HashMap<>();
 
     /** It is kept, so that the next checksum needs no reflection. */
     private final StatePath root;
 
-    JsonChecksum(JsonMapper json, Object state) {
+    JsonChecksum(JsonMapper json, Object state, AddedFields added) {
         this.json = json;
         this.state = state;
+        this.added = added;
         root = new StatePath(json, json.constructType(state.getClass()));
     }
 
@@ -55,14 +57,13 @@ final class JsonChecksum {
         }
     }
 
-    /** Adds the state, without the fields that a later version than {@code version} adds. */
-    void addTo(StateChecksum checksum, int version) throws IOException {
+    void addTo(StateChecksum checksum) throws IOException {
         clear(root);
-        HashingGenerator out = new HashingGenerator(json, root, version, false);
-        json.writeValue(out, state);
+        HashingGenerator out = new HashingGenerator(json, root);
+        json.writer().withAttribute(AddedFields.class, added).writeValue(out, state);
         List<StatePath> paths = new ArrayList<>();
         collect(root, paths);
-        String fingerprint = " #" + Long.toHexString(fingerprint(paths, version));
+        String fingerprint = " #" + Long.toHexString(fingerprint(paths));
         List<Part> parts = new ArrayList<>();
         addParts(root, fingerprint, parts);
         if (parts.size() > MAX_PARTS) {
@@ -89,13 +90,13 @@ final class JsonChecksum {
         }
     }
 
-    private long fingerprint(List<StatePath> paths, int version) {
+    private long fingerprint(List<StatePath> paths) {
         Set<JavaType> types = new HashSet<>(List.of(root.type));
         paths.stream().filter(StatePath::isUndeclaredSubclass).forEach(path -> types.add(path.type));
         long sum = 0;
         for (JavaType type : types) {
             sum += fingerprints.computeIfAbsent(
-                    new VersionedType(type, version), key -> FieldFingerprint.of(json, type, version));
+                    new VersionedType(type, added.versionInUse()), key -> FieldFingerprint.of(json, type, added));
         }
         return sum;
     }

@@ -8,7 +8,6 @@ import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
-import dev.huck.raft.api.StateChecksum;
 import dev.huck.raft.api.WriteContext;
 import java.io.DataInput;
 import java.io.EOFException;
@@ -24,7 +23,7 @@ final class JsonMachine implements Machine {
     private final CommandTable commands;
     private final TickSchedule ticks;
 
-    JsonMachine(Object state, CommandTable commands, TickSchedule ticks) {
+    JsonMachine(Object state, CommandTable commands, TickSchedule ticks, int newestVersion) {
         this.ticks = ticks;
         this.commands = commands.withOwner(this);
         if (state.getClass().getName().startsWith("java.")) {
@@ -36,7 +35,7 @@ final class JsonMachine implements Machine {
         // This comes first, because the codec changes the state, which another machine may be serving.
         StateOwnership.acquire(state);
         try {
-            codec = new JsonStateCodec(state);
+            codec = new JsonStateCodec(state, newestVersion);
         } catch (IOException e) {
             StateOwnership.release(state);
             throw new HuckException.StartFailed(
@@ -77,11 +76,11 @@ final class JsonMachine implements Machine {
 
     @Override
     public Optional<ComparableState> comparableState() {
-        return Optional.of(JsonChecksum.capture(checksum -> addTo(checksum, Integer.MAX_VALUE)));
+        return Optional.of(JsonChecksum.capture(codec::addTo));
     }
 
-    void addTo(StateChecksum checksum, int version) throws IOException {
-        codec.addTo(checksum, version);
+    JsonStateCodec codec() {
+        return codec;
     }
 
     @Override

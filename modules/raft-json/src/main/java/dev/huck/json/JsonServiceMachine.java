@@ -3,17 +3,32 @@ package dev.huck.json;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.VersionAware;
 import java.io.DataInput;
 import java.io.IOException;
 import java.util.Optional;
 
 /** A typed service whose implementation is saved as JSON. */
-final class JsonServiceMachine extends ServiceMachine {
+final class JsonServiceMachine extends ServiceMachine implements VersionAware {
     private final JsonMachine snapshots;
 
     JsonServiceMachine(ServiceInterface service, Object implementation) {
         super(service, implementation);
-        snapshots = new JsonMachine(implementation, CommandTable.EMPTY, TickSchedule.NONE);
+        snapshots = new JsonMachine(
+                implementation,
+                CommandTable.EMPTY,
+                TickSchedule.NONE,
+                versions().newest());
+    }
+
+    @Override
+    public void setVersionInUse(int version) {
+        snapshots.codec().addedFields().setVersionInUse(version);
+    }
+
+    @Override
+    public boolean addsState(int version) {
+        return snapshots.codec().addedFields().hasFieldsUpTo(version);
     }
 
     @Override
@@ -24,7 +39,7 @@ final class JsonServiceMachine extends ServiceMachine {
     @Override
     public Optional<ComparableState> comparableState() {
         return Optional.of(JsonChecksum.capture(checksum -> {
-            snapshots.addTo(checksum, Integer.MAX_VALUE);
+            snapshots.codec().addTo(checksum);
             timers.addTo(checksum);
         }));
     }

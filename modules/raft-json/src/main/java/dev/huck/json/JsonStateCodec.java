@@ -10,6 +10,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
@@ -55,25 +56,32 @@ final class JsonStateCodec {
     private static final TypeReference<Map<String, RestoreHint>> HINTS = new TypeReference<>() {};
 
     private final Object state;
+    private final AddedFields added;
     private final JsonChecksum checksum;
     private JsonRestoreCollectionPreserver initialCollections;
 
     /**
      * Checks a state, and restores it once, which replaces its hash collections.
      *
+     * @param newestVersion the newest version that the program supports
      * @throws IOException if a restore would change the state; the message names the field
      */
-    JsonStateCodec(Object state) throws IOException {
+    JsonStateCodec(Object state, int newestVersion) throws IOException {
         this.state = state;
-        checksum = new JsonChecksum(JSON, state);
         try {
             JsonRoundTripCheck.checkTypes(JSON, state);
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         }
         initialCollections = new JsonRestoreCollectionPreserver(JSON, state);
-        restore(write());
+        restore(write(JSON.writer()));
         initialCollections = new JsonRestoreCollectionPreserver(JSON, state);
+        added = new AddedFields(JSON, state, newestVersion);
+        checksum = new JsonChecksum(JSON, state, added);
+    }
+
+    AddedFields addedFields() {
+        return added;
     }
 
     /**
@@ -82,13 +90,17 @@ final class JsonStateCodec {
      * @throws IOException if a restore would yield another state; the message names the field
      */
     byte[] write() throws IOException {
+        return write(JSON.writer().withAttribute(AddedFields.class, added));
+    }
+
+    private byte[] write(ObjectWriter writer) throws IOException {
         ObjectIndex written;
         try {
-            written = ObjectIndex.write(JSON, state, state.getClass());
+            written = ObjectIndex.write(writer, state, state.getClass());
         } catch (JsonMappingException e) {
             throw StateErrors.unwritable(state, e);
         }
-        Map<String, RestoreHint> hints = new JsonTrialRestore(JSON, state, written, initialCollections).run();
+        Map<String, RestoreHint> hints = new JsonTrialRestore(JSON, writer, state, written, initialCollections).run();
         if (hints.isEmpty()) {
             return written.json();
         }
@@ -99,10 +111,9 @@ final class JsonStateCodec {
         return bytes.toByteArray();
     }
 
-    /** Adds the state to a checksum, without the fields that a later version than {@code version} adds. */
-    void addTo(StateChecksum parts, int version) throws IOException {
+    void addTo(StateChecksum parts) throws IOException {
         try {
-            checksum.addTo(parts, version);
+            checksum.addTo(parts);
         } catch (JsonMappingException e) {
             throw StateErrors.unwritable(state, e);
         }

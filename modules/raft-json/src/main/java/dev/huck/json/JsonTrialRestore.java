@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
@@ -32,6 +33,7 @@ final class JsonTrialRestore {
     private record SortedCopy(String field, String pointer, Object original, Object copy) {}
 
     private final JsonMapper json;
+    private final ObjectWriter writer;
     private final Object state;
     private final ObjectIndex written;
     private final RestoreContext trial;
@@ -39,8 +41,13 @@ final class JsonTrialRestore {
     private final List<SortedCopy> sortedCopies = new ArrayList<>();
 
     JsonTrialRestore(
-            JsonMapper json, Object state, ObjectIndex written, JsonRestoreCollectionPreserver initialCollections) {
+            JsonMapper json,
+            ObjectWriter writer,
+            Object state,
+            ObjectIndex written,
+            JsonRestoreCollectionPreserver initialCollections) {
         this.json = json;
+        this.writer = writer;
         this.state = state;
         this.written = written;
         this.trial = RestoreContext.trial(written, initialCollections);
@@ -184,7 +191,7 @@ final class JsonTrialRestore {
     }
 
     private ObjectIndex writeField(String field, @Nullable Object value) throws IOException {
-        return ObjectIndex.write(json, Collections.singletonMap(field, value), state.getClass());
+        return ObjectIndex.write(writer, Collections.singletonMap(field, value), state.getClass());
     }
 
     /** Whether the value in a JSON object with one field is the very array or object that the copy was read from. */

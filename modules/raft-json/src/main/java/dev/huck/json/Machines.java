@@ -90,6 +90,6 @@ public final class Machines {
     public static <S> Machine json(S state, Consumer<Commands<S>> declare) {
         Commands<S> commands = new Commands<>(state);
         declare.accept(commands);
-        return new JsonMachine(state, commands.table(), commands.ticks());
+        return new JsonMachine(state, commands.table(), commands.ticks(), /* newestVersion= */ 1);
     }
 }

@@ -12,6 +12,7 @@ import java.lang.reflect.Parameter;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -137,11 +138,15 @@ final class MethodParameters {
         return IntStream.range(0, command.count()).mapToObj(command::bytes).toArray();
     }
 
-    /** Returns a hash of a timer's arguments that is the same in every program that can run the timer. */
-    long hash(Command command) throws IOException {
+    /**
+     * Returns a hash of a timer's arguments that is the same in every program that can run the timer.
+     *
+     * @param paths the caller's cache, because all threads share this object
+     */
+    long hash(Command command, Map<JavaType, StatePath> paths) throws IOException {
         long hash = 0;
         for (int i = 0; i < command.count(); i++) {
-            hash = Hashes.of(hash, codecs[i].hash(command, i));
+            hash = Hashes.of(hash, codecs[i].hash(command, i, paths));
         }
         return hash;
     }

@@ -7,8 +7,8 @@ import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.ser.ContextualSerializer;
 import com.fasterxml.jackson.databind.ser.ResolvableSerializer;
@@ -41,10 +41,10 @@ record ObjectIndex(byte[] json, Map<String, Object> objects) {
         }
     }
 
-    static ObjectIndex write(JsonMapper mapper, Object value, Class<?> stateClass) throws IOException {
+    static ObjectIndex write(ObjectWriter writer, Object value, Class<?> stateClass) throws IOException {
         IndexBuilder index = new IndexBuilder(new LinkedHashMap<>(), stateClass);
         return new ObjectIndex(
-                mapper.writer().withAttribute(ObjectIndex.class, index).writeValueAsBytes(value), index.objects());
+                writer.withAttribute(ObjectIndex.class, index).writeValueAsBytes(value), index.objects());
     }
 
     /**

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
@@ -73,9 +74,14 @@ final class RecordKeyModule extends SimpleModule {
                     }
                     boolean keepsText = fromString != null && key.equals(parseText(key.toString()));
                     out.writeFieldName(
-                            keepsText ? key.toString() : json.writerFor(type).writeValueAsString(key));
+                            keepsText ? key.toString() : writer(provider).writeValueAsString(key));
                 }
             };
+        }
+
+        private ObjectWriter writer(SerializerProvider provider) {
+            Object added = provider.getAttribute(AddedFields.class);
+            return added == null ? json.writerFor(type) : json.writerFor(type).withAttribute(AddedFields.class, added);
         }
 
         @Override

@@ -6,6 +6,8 @@ import dev.huck.json.ServiceSchema.Write;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +64,25 @@ final class SchemaComparison {
                         + ": keep the type, and add another field.");
             }
         });
+        Objects.requireNonNull(now.fieldVersions()).forEach(this::compareFieldVersion);
+    }
+
+    private void compareFieldVersion(String path, int since) {
+        Map<String, Integer> known = before.fieldVersions();
+        if (since == 1) {
+            return;
+        } else if (before.hasField(path)) {
+            boolean isLater = since > before.newestVersion() || (known != null && since > known.getOrDefault(path, 1));
+            if (isLater && since <= now.newestVersion()) {
+                conflicts.add("The field " + path + " is older than version " + since + ", and would lose its value"
+                        + " when that version comes into use: remove its @Since.");
+            }
+        } else if (known != null && hasOtherMembers && since > now.newestVersion()) {
+            // Counting such a field would raise the version of released programs, and reset the values that they have
+            // saved.
+            conflicts.add("The field " + path + " is in a nested class, where @Since gives the service no new version:"
+                    + " in the service's class, also mark the method that fills the field @Since(" + since + ").");
+        }
     }
 
     private void compareMethods() {

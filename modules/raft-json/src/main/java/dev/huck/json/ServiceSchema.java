@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a typed service's writes look like in the log. Clusters store its JSON, so later builds must read it. Reads are left
@@ -24,9 +25,14 @@ import java.util.stream.Collectors;
  * @param newestVersion the newest version that the program supports
  * @param types all types that the writes use, by their full names in Java
  * @param stateFields see {@link StateFieldTypes}; empty for a state on disk
+ * @param fieldVersions the version that has added each field of the state, by its path; null if a release of Huck up to the fourth has written the schema
  */
 record ServiceSchema(
-        int newestVersion, List<Write> writes, SortedMap<String, Type> types, SortedMap<String, String> stateFields) {
+        int newestVersion,
+        List<Write> writes,
+        SortedMap<String, Type> types,
+        SortedMap<String, String> stateFields,
+        @Nullable SortedMap<String, Integer> fieldVersions) {
     /** The type of a method without a result, and of an enum's constant. */
     static final String NO_TYPE = "void";
 
@@ -77,11 +83,15 @@ record ServiceSchema(
     }
 
     static ServiceSchema of(ServiceInterface service, Class<?> state, int newestVersion) {
-        ServiceSchema schema = new ServiceSchema(
-                newestVersion,
-                new ArrayList<>(),
-                new TreeMap<>(),
-                DiskState.class.isAssignableFrom(state) ? new TreeMap<>() : StateFieldTypes.of(state));
+        SortedMap<String, String> stateFields = new TreeMap<>();
+        SortedMap<String, Integer> fieldVersions = new TreeMap<>();
+        if (!DiskState.class.isAssignableFrom(state)) {
+            StateFieldTypes found = StateFieldTypes.of(state);
+            stateFields = found.types();
+            found.fields().forEach((path, field) -> fieldVersions.put(path, SinceModule.since(field)));
+        }
+        ServiceSchema schema =
+                new ServiceSchema(newestVersion, new ArrayList<>(), new TreeMap<>(), stateFields, fieldVersions);
         schema.types.put(NO_TYPE, new Type(Kind.SCALAR, NO_TYPE, List.of()));
         service.methods().stream()
                 .filter(ServiceMethod::isWrite)
@@ -102,6 +112,15 @@ record ServiceSchema(
         } catch (JsonProcessingException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Whether the state is known to have a field. An older schema lists only the fields that lead to a number, text or time. */
+    boolean hasField(String path) {
+        if (fieldVersions != null) {
+            return fieldVersions.containsKey(path);
+        }
+        return stateFields.keySet().stream()
+                .anyMatch(each -> each.equals(path) || each.startsWith(path + ".") || each.startsWith(path + "["));
     }
 
     Type type(String key) {

@@ -1,5 +1,6 @@
 package dev.huck.json;
 
+import com.fasterxml.jackson.databind.JavaType;
 import dev.huck.json.TimerQueue.Timer;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -14,8 +15,10 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +36,7 @@ final class ServiceTimers {
 
     private final ServiceInterface service;
     private final List<TimerOutcomes.Outcome> outcomes = new ArrayList<>();
+    private final Map<JavaType, StatePath> hashedPaths = new HashMap<>();
     private TimerQueue queue = new TimerQueue();
 
     ServiceTimers(ServiceInterface service) {
@@ -102,7 +106,7 @@ final class ServiceTimers {
         for (Iterator<Timer> each = queue.stream().iterator(); each.hasNext(); ) {
             Timer timer = each.next();
             ServiceMethod method = Objects.requireNonNull(service.find(timer.command()));
-            long call = Hashes.of(Hashes.of(method.name()), method.parameters().hash(timer.command()));
+            long call = Hashes.of(Hashes.of(method.name()), method.parameters().hash(timer.command(), hashedPaths));
             part.add(Hashes.of(Hashes.of(timer.id(), timer.due()), call));
         }
     }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A Jackson module that writes what an older program can read. It leaves out a field marked {@link Since} if the field
- * is newer than the given version, or is not used yet.
+ * is newer than the given version, or is not used yet. In a state, {@link AddedFields} decides.
  */
 final class SinceModule extends SimpleModule {
     static final SinceModule NEWEST = new SinceModule(Integer.MAX_VALUE);
@@ -100,21 +100,25 @@ final class SinceModule extends SimpleModule {
         private static final long serialVersionUID = 1;
 
         private final transient Field field;
-        private final int since;
 
         UsedFieldWriter(BeanPropertyWriter writer, Field field) {
             super(writer);
             this.field = field;
-            since = since(field);
         }
 
         @Override
         public void serializeAsField(Object bean, JsonGenerator out, SerializerProvider provider) throws Exception {
-            if (out instanceof HashingGenerator hashing && hashing.serviceVersion() != HashingGenerator.USED_FIELDS
-                    ? since <= hashing.serviceVersion()
-                    : !isUnused(field, get(bean))) {
+            if (isWritten(bean, out, provider)) {
                 super.serializeAsField(bean, out, provider);
             }
+        }
+
+        private boolean isWritten(Object bean, JsonGenerator out, SerializerProvider provider) throws Exception {
+            if (!(provider.getAttribute(AddedFields.class) instanceof AddedFields added)) {
+                return !isUnused(field, get(bean));
+            }
+            // A field that is unused on one replica must still be compared with the other replicas.
+            return out instanceof HashingGenerator ? !added.isPending(field) : added.isSaved(bean, field, get(bean));
         }
     }
 }

@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Lists the numbers, texts and times in a state by their paths. A replay computes other values in a field of another type,
+ * Lists the fields, and the numbers, texts and times, in a state by their paths. A replay computes other values in a field of another type,
  * even if the snapshot's value fits both types.
  */
 final class StateFieldTypes {
@@ -18,16 +18,26 @@ final class StateFieldTypes {
     private static final List<String> WIDENING = List.of("byte", "short", "int", "long");
 
     private final SortedMap<String, String> types = new TreeMap<>();
+    private final SortedMap<String, Field> fields = new TreeMap<>();
     private final Set<Class<?>> enclosing = new HashSet<>();
     private int visited;
 
     private StateFieldTypes() {}
 
-    /** Returns the simple name of each value's type, by the {@linkplain StoredNames stored names} of its fields. */
-    static SortedMap<String, String> of(Class<?> state) {
+    static StateFieldTypes of(Class<?> state) {
         StateFieldTypes found = new StateFieldTypes();
         found.add("", ValueCodec.JSON.constructType(state));
-        return found.types;
+        return found;
+    }
+
+    /** Returns the simple name of each value's type, by the {@linkplain StoredNames stored names} of its fields. */
+    SortedMap<String, String> types() {
+        return types;
+    }
+
+    /** Returns the fields of all types, by their paths. */
+    SortedMap<String, Field> fields() {
+        return fields;
     }
 
     /** Whether a field may change from one type to the other. */
@@ -40,13 +50,24 @@ final class StateFieldTypes {
         if (++visited > MAX_PATHS || raw.isEnum()) {
             return;
         }
+        if (type.getKeyType() != null
+                && !ObjectTraits.isFromJdk(type.getKeyType().getRawClass())) {
+            add(path + "[key]", type.getKeyType());
+        }
         if (type.getContentType() != null) {
             add(path + (type.isReferenceType() ? "" : "[]"), type.getContentType());
         } else if (raw.isPrimitive() || ObjectTraits.isFromJdk(raw)) {
             types.put(path, MethodType.methodType(raw).unwrap().returnType().getSimpleName());
         } else if (enclosing.add(raw)) {
             for (Field field : StoredNames.fields(raw)) {
-                add((path.isEmpty() ? "" : path + ".") + StoredNames.of(field), ServiceTypes.typeOf(field, type));
+                String fieldPath = (path.isEmpty() ? "" : path + ".") + StoredNames.of(field);
+                fields.put(fieldPath, field);
+                add(fieldPath, ServiceTypes.typeOf(field, type));
+            }
+            if (SealedTypeIntrospector.handles(raw)) {
+                SealedTypeIntrospector.implementations(raw)
+                        .forEach(
+                                each -> add(path + "(" + StoredNames.of(each) + ")", ServiceTypes.subtype(type, each)));
             }
             enclosing.remove(raw);
         }

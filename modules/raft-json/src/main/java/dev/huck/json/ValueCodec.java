@@ -61,7 +61,6 @@ final class ValueCodec {
     private final boolean hasSealedParts;
     private final ObjectReader argumentReader;
     private final ObjectReader resultReader;
-    private final StatePath hashedPaths;
     private final AtomicBoolean hasWarnedOfSurrogate = new AtomicBoolean();
 
     /** Creates a codec, or throws {@link IllegalArgumentException} if the type can't be sent. */
@@ -71,7 +70,6 @@ final class ValueCodec {
         hasRenamedParts = ServiceTypes.contains(type, ServiceTypes::hasRenamedPart);
         hasSealedParts = ServiceTypes.contains(type, SealedInterfaces::isSealed);
         form = form(type);
-        hashedPaths = new StatePath(JSON, type);
         argumentReader = JSON.readerFor(type);
         // A client may be older than the nodes.
         resultReader = argumentReader.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
@@ -255,12 +253,13 @@ final class ValueCodec {
     }
 
     /** Hashes a valid argument. JSON is decoded first, because its text depends on the order of the components. */
-    long hash(Command command, int position) throws IOException {
+    long hash(Command command, int position, Map<JavaType, StatePath> paths) throws IOException {
         if (form != Form.JSON) {
             byte[] bytes = command.bytes(position);
             return Hashes.of(bytes, 0, bytes.length);
         }
-        HashingGenerator out = new HashingGenerator(JSON, hashedPaths, HashingGenerator.USED_FIELDS, false);
+        HashingGenerator out =
+                new HashingGenerator(JSON, paths.computeIfAbsent(type, root -> new StatePath(JSON, root)));
         JSON.writeValue(out, fromArgument(command, position));
         return out.total();
     }

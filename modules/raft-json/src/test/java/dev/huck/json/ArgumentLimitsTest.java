@@ -238,7 +238,7 @@ class ArgumentLimitsTest {
 
     private static State restored(State state, JsonStateCodec codec) throws IOException {
         State copy = new State();
-        new JsonStateCodec(copy).restore(codec.write());
+        new JsonStateCodec(copy, 1).restore(codec.write());
         assertEquals(state.trees, copy.trees);
         return copy;
     }
@@ -261,7 +261,7 @@ class ArgumentLimitsTest {
             Command deepest = Command.of("call", chain(64));
             codec.checkArgument(deepest, 0);
             State state = new State();
-            JsonStateCodec snapshots = new JsonStateCodec(state);
+            JsonStateCodec snapshots = new JsonStateCodec(state, 1);
             state.trees.add((Node) codec.fromArgument(deepest, 0));
             return restored(state, snapshots);
         });
@@ -285,7 +285,7 @@ class ArgumentLimitsTest {
         for (Map<String, Integer> keys :
                 List.of(colliding, Map.of(HALF_EMOJI, 1), Map.of("😀é\\" + "😀".substring(1), 1))) {
             State state = new State();
-            JsonStateCodec snapshots = new JsonStateCodec(state);
+            JsonStateCodec snapshots = new JsonStateCodec(state, 1);
             state.byName.putAll(keys);
             assertEquals(keys, restored(state, snapshots).byName);
         }

@@ -238,7 +238,7 @@ class FormerNamesTest {
     @Test
     void snapshotIsWrittenAsBeforeAndReadUnderBothNames() throws IOException {
         Old.State before = new Old.State();
-        JsonStateCodec oldCodec = new JsonStateCodec(before);
+        JsonStateCodec oldCodec = new JsonStateCodec(before, 1);
         before.byLength.addAll(List.of("aaa", "z"));
         before.all.add(Old.ORDER);
         before.current = new ArrayList<>(List.of("y"));
@@ -251,7 +251,7 @@ class FormerNamesTest {
                 .replace("$Cat", "$Tiger");
         for (String snapshot : List.of(old, renamed)) {
             New.State after = new New.State();
-            JsonStateCodec codec = new JsonStateCodec(after);
+            JsonStateCodec codec = new JsonStateCodec(after, 1);
             codec.restore(snapshot.getBytes(UTF_8));
             assertEquals(List.of(New.ORDER, New.ORDER), after.orders);
             assertEquals(List.of("z", "aaa"), List.copyOf(after.words));
@@ -274,7 +274,8 @@ class FormerNamesTest {
     @Test
     void jacksonsAnnotationsApplyToTheFormerName() throws IOException {
         assertEquals(
-                "{\"first_name\":\"a\",\"n\":\"b\"}", new String(new JsonStateCodec(new Annotated()).write(), UTF_8));
+                "{\"first_name\":\"a\",\"n\":\"b\"}",
+                new String(new JsonStateCodec(new Annotated(), 1).write(), UTF_8));
     }
 
     record Reused(@Formerly("a") int b, int a) {}
@@ -324,7 +325,7 @@ class FormerNamesTest {
         }
         for (Object state :
                 List.of(new WithRecord(), new WithEnum(), new WithKey(), new WithSealed(), new WithField())) {
-            assertRefused(IOException.class, "stands for both", () -> new JsonStateCodec(state));
+            assertRefused(IOException.class, "stands for both", () -> new JsonStateCodec(state, 1));
         }
         assertRefused(IllegalArgumentException.class, "needs the simple name", () -> codec(Qualified.class));
         assertRefused(IllegalArgumentException.class, "error code", () -> ServiceInterface.of(TwoCodes.class));

@@ -131,10 +131,10 @@ class SealedInterfacesTest {
     @Test
     void stateCanHoldTheSameValues() throws IOException {
         Paper paper = new Paper();
-        JsonStateCodec codec = new JsonStateCodec(paper);
+        JsonStateCodec codec = new JsonStateCodec(paper, 1);
         paper.draw(DRAWING);
         Paper restored = new Paper();
-        new JsonStateCodec(restored).restore(codec.write());
+        new JsonStateCodec(restored, 1).restore(codec.write());
         assertEquals(List.of(DRAWING), restored.drawings);
     }
 

@@ -13,6 +13,7 @@ import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
 import dev.huck.raft.core.server.acl.AclUserTable;
+import dev.huck.raft.core.server.program.AddedState;
 import dev.huck.raft.core.server.program.MachineWrappers;
 import dev.huck.raft.core.server.session.SessionTable;
 import java.io.IOException;
@@ -42,6 +43,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     private final CurrentReadContext readPoint;
     private volatile Machine machine;
     private volatile int epoch;
+    private volatile int restores;
     private volatile @Nullable String outOfServiceError;
     private volatile boolean allSupportBlocking = true;
     private Consumer<AclUserTable> largeRestoreListener = users -> {};
@@ -86,6 +88,11 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     @Override
     public int epoch() {
         return epoch;
+    }
+
+    /** Returns how often the state was replaced by a saved one. Thread-safe. */
+    int restores() {
+        return restores;
     }
 
     /** Returns the error reply for clients while the state can't be trusted; otherwise null. Thread-safe. */
@@ -196,8 +203,20 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
         readPoint.setLead(nanos);
     }
 
+    /** Applies a configuration entry. If it raises the version, it may {@linkplain AddedState replace} the instance. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the state machine thread writes the field
     public void configured(Configuration to) {
+        Machine next = machines.disk() == null ? AddedState.reset(machine, configuration, to, machines) : machine;
+        use(to, next);
+        if (next != machine) {
+            machine = next;
+            epoch++;
+        }
+    }
+
+    private void use(Configuration to, Machine instance) {
         configuration = to;
+        AddedState.setVersion(instance, to);
         allSupportBlocking = to.members().isEmpty() || to.protocol() >= 3;
         subscriberCounts().onConfiguration(to);
         clients.schemas().onConfiguration(to);
@@ -367,10 +386,11 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
         applied(restored.position().index(), restored.position().term(), restored.stamp());
         clients = with;
         readPoint.setLead(with.timeLead().get());
-        configured(restored.configuration());
+        use(restored.configuration(), fresh);
         digest.begin(index, restored.digest());
         machine = fresh;
         epoch++;
+        restores++;
         outOfServiceError = null;
     }
 

@@ -102,11 +102,11 @@ public final class SnapshotTaker {
         Configuration configuration = state.configuration();
         long stamp = state.stamp();
         long digest = state.digest().value();
-        int epoch = state.epoch();
+        int restores = state.restores();
         Snapshot whole = out -> {
             clients.writeTo(out, hasTimers);
             snapshot.writeTo(out);
-            checkNotReplaced(epoch);
+            checkNotReplaced(restores);
         };
         inProgress.incrementAndGet();
         snapshotThread.execute(() -> {
@@ -133,15 +133,15 @@ public final class SnapshotTaker {
         }
         commit(disk);
         EngineState at = state.engineState();
-        int epoch = state.epoch();
+        int restores = state.restores();
         snapshotThread.execute(() -> save(at.position(), () -> {
-            checkNotReplaced(epoch);
+            checkNotReplaced(restores);
             return files.saveMarker(at.position(), at.configuration(), at.stamp(), at.digest());
         }));
     }
 
-    private void checkNotReplaced(int epoch) throws IOException {
-        if (state.epoch() != epoch || state.outOfServiceError() != null) {
+    private void checkNotReplaced(int restores) throws IOException {
+        if (state.restores() != restores || state.outOfServiceError() != null) {
             throw new IOException("the machine has been replaced meanwhile, and its state may be wrong");
         }
     }

@@ -1,0 +1,84 @@
+package dev.huck.json;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.huck.raft.api.Since;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Field;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which of a state's fields with {@link Since} are saved and compared. Such a field is of one of three kinds:
+ *
+ * <ul>
+ *   <li>Its version is <b>pending</b>: the program supports that version, but the cluster does not use it yet. The field is
+ *       neither saved nor compared.
+ *   <li>Its version is <b>in use</b>. The field is saved unless it is unused, so a later program may change its initializer.
+ *   <li>It has <b>no version</b> that could come into use, as in {@link Machines#json}. The field is saved unless it has its
+ *       initial value.
+ * </ul>
+ */
+final class AddedFields {
+    private final JsonMapper json;
+    private final Object state;
+    private final InitialValues ofState;
+    private final Map<Class<?>, InitialValues> ofClasses = new HashMap<>();
+
+    /** The fields whose versions the program supports. Only those that the schema lists may be reset, as it guards them. */
+    private final Set<Field> versioned;
+
+    private int version = Integer.MAX_VALUE;
+
+    /**
+     * Remembers the initial values of a new state.
+     *
+     * @param newestVersion the newest version that the program supports
+     */
+    AddedFields(JsonMapper json, Object state, int newestVersion) throws JsonProcessingException {
+        this.json = json;
+        this.state = state;
+        ofState = InitialValues.of(json, state);
+        versioned = newestVersion == 1
+                ? Set.of()
+                : StateFieldTypes.of(state.getClass()).fields().values().stream()
+                        .filter(field -> SinceModule.since(field) > 1 && SinceModule.since(field) <= newestVersion)
+                        .collect(Collectors.toSet());
+    }
+
+    int versionInUse() {
+        return version;
+    }
+
+    void setVersionInUse(int inUse) {
+        version = inUse;
+    }
+
+    /** Whether a field that is pending now is no longer pending in a later version. */
+    boolean hasFieldsUpTo(int later) {
+        return versioned.stream().anyMatch(field -> isPending(field) && SinceModule.since(field) <= later);
+    }
+
+    /** Whether the version of a field, or of a sealed type's subclass, is not in use yet. */
+    boolean isPending(AnnotatedElement added) {
+        return version != Integer.MAX_VALUE
+                && (added instanceof Class<?> || versioned.contains(added))
+                && SinceModule.since(added) > version;
+    }
+
+    boolean isSaved(Object owner, Field field, @Nullable Object value) throws JsonProcessingException {
+        if (isPending(field)) {
+            return false;
+        }
+        if (versioned.contains(field) && !SinceModule.isUnused(field, value)) {
+            return true;
+        }
+        InitialValues initial = owner == state
+                ? ofState
+                : ofClasses.computeIfAbsent(owner.getClass(), type -> InitialValues.ofClass(json, type));
+        return !initial.isInitial(json, field, value);
+    }
+}

@@ -1,0 +1,312 @@
+package dev.huck.json;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.Read;
+import dev.huck.raft.api.SchemaAware;
+import dev.huck.raft.api.Since;
+import dev.huck.raft.api.StateChecksum;
+import dev.huck.raft.api.VersionAware;
+import dev.huck.raft.api.Write;
+import dev.huck.raft.testkit.cluster.TestCluster;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Fields of the state with {@link Since}, before and after their version comes into use. */
+class AddedFieldsTest {
+    interface Till {
+        @Write
+        void sell(String item);
+
+        @Write
+        default int version() {
+            return CallContext.write().version();
+        }
+
+        @Read
+        default String report() {
+            return "";
+        }
+    }
+
+    static final class Old implements Till {
+        static final class Stock {
+            long sold;
+        }
+
+        record Sale(String item) {}
+
+        final Map<String, Stock> stock = new TreeMap<>();
+        final Map<Sale, Long> sales = new HashMap<>();
+
+        @Override
+        public void sell(String item) {
+            stock.computeIfAbsent(item, none -> new Stock()).sold++;
+            sales.put(new Sale(item), 1L);
+        }
+    }
+
+    /** The existing write fills every new field, without checking the version. */
+    static final class New implements Till {
+        static final class Stock {
+            long sold;
+
+            @Since(2)
+            long left = 10;
+        }
+
+        record Sale(String item, @Since(2) int length) {}
+
+        final Map<String, Stock> stock = new TreeMap<>();
+        final Map<Sale, Long> sales = new HashMap<>();
+
+        @Since(2)
+        long count;
+
+        @Since(2)
+        long limit = 500;
+
+        @Since(2)
+        List<String> items = new ArrayList<>();
+
+        @Override
+        public void sell(String item) {
+            Stock sold = stock.computeIfAbsent(item, none -> new Stock());
+            sold.sold++;
+            sold.left--;
+            sales.put(new Sale(item, item.length()), 1L);
+            count++;
+            items.add(item);
+        }
+
+        @Override
+        public String report() {
+            Stock tea = stock.getOrDefault("tea", new Stock());
+            return "sold " + tea.sold + ", left " + tea.left + ", count " + count + ", limit " + limit + ", " + items
+                    + ", " + sales.keySet().stream().mapToInt(Sale::length).sum() + " letters";
+        }
+    }
+
+    /** The nested field gives this program no version 2. */
+    static class NestedOnly implements Till {
+        final Map<String, New.Stock> stock = new TreeMap<>();
+        final Map<Old.Sale, Long> sales = new HashMap<>();
+
+        @Override
+        public void sell(String item) {
+            stock.computeIfAbsent(item, none -> new New.Stock()).left--;
+        }
+    }
+
+    static final class NestedWithVersion extends NestedOnly {
+        @Override
+        @Since(2)
+        public void sell(String item) {
+            super.sell(item);
+        }
+    }
+
+    private static Machine oldProgram() {
+        return Machines.of(Till.class, new Old());
+    }
+
+    private static Machine newProgram() {
+        return Machines.of(Till.class, new New());
+    }
+
+    private static Machine inVersion(int version, Till till) {
+        Machine machine = Machines.of(Till.class, till);
+        ((VersionAware) machine).setVersionInUse(version);
+        return machine;
+    }
+
+    private static byte[] snapshot(Machine machine) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        machine.snapshot().writeTo(new DataOutputStream(bytes));
+        return bytes.toByteArray();
+    }
+
+    private static void restore(Machine machine, byte[] snapshot) throws IOException {
+        machine.restore(new DataInputStream(new ByteArrayInputStream(snapshot)));
+    }
+
+    private static StateChecksum checksum(Machine machine) {
+        return StateChecksum.of(machine.comparableState().orElseThrow());
+    }
+
+    @Test
+    void beforeItsVersionAFieldIsNeitherSavedNorCompared() throws IOException {
+        Till before = new Old();
+        Till after = new New();
+        Machine oldNode = inVersion(1, before);
+        Machine newNode = inVersion(1, after);
+        before.sell("tea");
+        after.sell("tea");
+        assertArrayEquals(snapshot(oldNode), snapshot(newNode));
+        assertEquals(checksum(oldNode).values(), checksum(newNode).values());
+    }
+
+    @Test
+    void inItsVersionAFieldIsSavedAndComparedEvenIfItIsZero() throws IOException {
+        New till = new New();
+        Machine machine = inVersion(2, till);
+        till.sell("tea");
+        StateChecksum withLimit = checksum(machine);
+        assertTrue(new String(snapshot(machine), UTF_8).contains("\"limit\":500"));
+        till.limit = 0;
+        till.stock.values().forEach(stock -> stock.left = 0);
+        assertEquals(Optional.of("limit"), withLimit.firstDifference(checksum(machine)));
+        New restored = new New();
+        restore(inVersion(2, restored), snapshot(machine));
+        assertEquals("sold 1, left 0, count 1, limit 0, [tea], 3 letters", restored.report());
+    }
+
+    @Test
+    void aSnapshotOfAReleasedBuildWithAFieldBeforeItsVersionIsStillRead() throws IOException {
+        byte[] json = "{\"limit\":7,\"sales\":{},\"stock\":{}}".getBytes(UTF_8);
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        new DataOutputStream(bytes).writeInt(json.length);
+        bytes.write(json);
+        New till = new New();
+        restore(inVersion(1, till), bytes.toByteArray());
+        assertEquals(7, till.limit);
+    }
+
+    @Test
+    void aJsonMachineLeavesOutAFieldWhileItHasItsInitialValue() throws IOException {
+        assertArrayEquals(
+                JsonStates.save(new Old(), old -> old.stock.put("tea", new Old.Stock())),
+                JsonStates.save(new New(), till -> till.stock.put("tea", new New.Stock())));
+        byte[] changed = JsonStates.save(new New(), till -> {
+            till.sell("tea");
+            till.limit = 0;
+        });
+        assertEquals(
+                "sold 1, left 9, count 1, limit 0, [tea], 3 letters",
+                JsonStates.restore(new New(), changed).report());
+    }
+
+    @Test
+    void aNestedFieldWhoseVersionTheProgramLacksKeepsItsValue() throws IOException {
+        NestedOnly till = new NestedOnly();
+        Machine machine = inVersion(1, till);
+        till.sell("tea");
+        NestedOnly restored = new NestedOnly();
+        restore(inVersion(1, restored), snapshot(machine));
+        assertEquals(
+                List.of(9L),
+                restored.stock.values().stream().map(stock -> stock.left).toList());
+        assertFalse(((VersionAware) machine).addsState(2));
+    }
+
+    private static String schema(Till till) {
+        return ((SchemaAware) Machines.of(Till.class, till)).schema();
+    }
+
+    private static String conflicts(String recorded, Till till) {
+        return String.join(" ", ((SchemaAware) Machines.of(Till.class, till)).conflictsWith(recorded, true));
+    }
+
+    @Test
+    void aNewNestedFieldIsRefusedUnlessTheServiceGetsItsVersion() {
+        assertTrue(conflicts(schema(new Old()), new NestedOnly())
+                .startsWith("The field stock[].left is in a nested class"));
+        assertEquals("", conflicts(schema(new Old()), new NestedWithVersion()));
+        assertEquals("", conflicts(schema(new Old()), new New()));
+    }
+
+    @Test
+    void aFieldThatAlreadyHasDataIsNotResetByALaterVersion() {
+        String recorded = schema(new NestedOnly());
+        String released = recorded.replaceFirst(",\"fieldVersions\":\\{.*?}", "");
+        assertFalse(released.contains("fieldVersions"));
+        for (String each : List.of(recorded, released)) {
+            assertEquals("", conflicts(each, new NestedOnly()));
+            assertEquals(
+                    "The field stock[].left is older than version 2, and would lose its value when that version comes"
+                            + " into use: remove its @Since.",
+                    conflicts(each, new NestedWithVersion()));
+        }
+    }
+
+    private static void awaitVersion2(Till till) {
+        while (till.version() < 2) {
+            LockSupport.parkNanos(10_000_000);
+        }
+    }
+
+    /** Returns each node's own report, after sales that the nodes have applied with different programs. */
+    private static List<String> reportsAfterUpgrade(TestCluster cluster) {
+        Till till = cluster.as(Till.class);
+        till.sell("tea");
+        for (int node = 0; node < 3; node++) {
+            cluster.upgrade(node, AddedFieldsTest::newProgram);
+            if (node < 2) {
+                till.sell("tea");
+            }
+        }
+        awaitVersion2(till);
+        till.sell("tea");
+        return List.of(0, 1, 2).stream()
+                .map(node -> cluster.node(node).client().as(Till.class).report())
+                .toList();
+    }
+
+    @Test
+    @Tag("ci")
+    @Timeout(120)
+    void fieldsThatAnExistingWriteFillsStartAlikeOnAllNodes() {
+        try (TestCluster cluster =
+                TestCluster.of(3, AddedFieldsTest::oldProgram).start()) {
+            String expected = "sold 4, left 9, count 1, limit 500, [tea], 3 letters";
+            assertEquals(List.of(expected, expected, expected), reportsAfterUpgrade(cluster));
+        }
+    }
+
+    @Test
+    @Tag("ci")
+    @Timeout(120)
+    void thePreviousProgramReadsTheSnapshotAndTheBackupOfACanary(@TempDir Path folder) throws IOException {
+        Path backup = folder.resolve("canary.backup");
+        try (TestCluster cluster =
+                TestCluster.of(3, AddedFieldsTest::oldProgram).start()) {
+            cluster.upgrade(2, AddedFieldsTest::newProgram);
+            cluster.as(Till.class).sell("tea");
+            assertTrue(cluster.node(2).client().as(Till.class).report().contains("count 1"));
+            cluster.node(2).snapshot().toCompletableFuture().join();
+            try (Stream<Path> snapshots = Files.list(cluster.directory(2).resolve("snapshots"))) {
+                Files.copy(snapshots.max(Comparator.naturalOrder()).orElseThrow(), backup);
+            }
+            cluster.upgrade(2, AddedFieldsTest::oldProgram);
+        }
+        try (TestCluster restored = TestCluster.of(1, AddedFieldsTest::oldProgram)
+                .options(options -> options.restore(backup))
+                .start()) {
+            restored.upgrade(AddedFieldsTest::newProgram);
+            assertTrue(restored.as(Till.class).report().startsWith("sold 1, left 10, count 0"));
+        }
+    }
+}
