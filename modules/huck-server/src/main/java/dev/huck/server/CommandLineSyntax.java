@@ -3,6 +3,8 @@ package dev.huck.server;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.Redirect;
+import dev.huck.raft.api.spi.Providers;
+import dev.huck.raft.api.spi.TransportProvider;
 import dev.huck.server.HuckServer.CustomOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -213,6 +215,8 @@ final class CommandLineSyntax {
         Map<String, String> defaults = Map.of(
                 Setting.BACKENDS,
                 String.join(", ", backends),
+                Setting.TRANSPORTS,
+                String.join(", ", transports()),
                 Setting.DEFAULT_PORT,
                 Integer.toString(server.port),
                 Setting.DEFAULT_DIRECTORY,
@@ -236,6 +240,7 @@ final class CommandLineSyntax {
     String completion(List<String> backends) {
         Map<Setting, List<String>> choices = Map.of(
                 Setting.BACKEND, backends,
+                Setting.TRANSPORT, transports(),
                 Setting.DURABILITY, words(Durability.values()),
                 Setting.CONSISTENCY, words(Consistency.values()),
                 Setting.REDIRECT, words(Redirect.values()),
@@ -255,6 +260,14 @@ final class CommandLineSyntax {
             spec.addOption(completed.build());
         }
         return AutoComplete.bash(server.name, new CommandLine(spec));
+    }
+
+    /** The names of the available transports. */
+    static List<String> transports() {
+        return Providers.all(TransportProvider.class).stream()
+                .map(TransportProvider::name)
+                .sorted()
+                .toList();
     }
 
     private static List<String> words(Enum<?>... values) {

@@ -2,10 +2,10 @@ package dev.huck.server;
 
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.internal.Exposure;
 import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.api.internal.PathNames;
 import dev.huck.raft.api.internal.Pem;
+import dev.huck.raft.api.internal.TransportCheck;
 import dev.huck.raft.api.spi.Providers;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -41,6 +41,7 @@ final class ConfigChecker {
         mistakes.collect(files::checkDirectory);
         mistakes.collect(files::checkBackup);
         mistakes.collect(files::checkAddress);
+        mistakes.collect(() -> asUsageError(() -> TransportCheck.checkIfAny(options)));
         mistakes.collect(files::checkCertificate);
         mistakes.collect(() -> files.checkPemFile(Setting.TLS_CA, Pem::certificates));
         mistakes.throwIfAny();
@@ -63,9 +64,16 @@ final class ConfigChecker {
         if (!Files.isWritable(there)) {
             throw invalid(Setting.DIR, "this user can't write into " + there);
         }
-        try {
+        asUsageError(() -> {
             PathNames.check(options);
             Providers.engine(options.engine(), directory).check(options);
+        });
+    }
+
+    /** Runs a check that a node runs when it starts. */
+    private static void asUsageError(Runnable check) {
+        try {
+            check.run();
         } catch (HuckException e) {
             throw new UsageException(String.valueOf(e.getMessage()).replaceFirst("^ERR ", ""));
         }
@@ -87,11 +95,6 @@ final class ConfigChecker {
             InetAddress address = InetAddress.getByName(host);
             if (!address.isAnyLocalAddress() && NetworkInterface.getByInetAddress(address) == null) {
                 throw invalid(Setting.ADDR, "no network interface of this machine has this address");
-            }
-            String missing = Exposure.missing(options);
-            if (!address.isLoopbackAddress() && !missing.isEmpty()) {
-                throw invalid(
-                        Setting.ADDR, "other machines can reach this address, so " + missing + "; or use --insecure");
             }
         } catch (UnknownHostException e) {
             throw invalid(Setting.ADDR, "the host is not known");

@@ -9,6 +9,7 @@ import dev.huck.raft.api.RestorePoint;
 import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.api.spi.LogStoreProvider;
 import dev.huck.raft.api.spi.Providers;
+import dev.huck.raft.api.spi.TransportProvider;
 import dev.huck.server.HuckServer.CustomOption;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -168,7 +169,10 @@ final class ServerSettings {
         ifSet(Setting.HOLD_VERSION, value -> options.holdVersion(value.asBoolean()));
         ifSet(Setting.PROTOCOL_MAX, value -> options.protocolMax(value.asInt(1, Integer.MAX_VALUE)));
         ifSet(Setting.ENGINE, value -> options.engine(value.value()));
-        ifSet(Setting.BACKEND, value -> options.backend(backend(value, backends)));
+        ifSet(Setting.BACKEND, value -> options.backend(provider(value, LogStoreProvider.class, backends.get())));
+        ifSet(
+                Setting.TRANSPORT,
+                value -> options.transport(provider(value, TransportProvider.class, CommandLineSyntax.transports())));
         ifSet(Setting.DURABILITY, value -> options.durability(value.asEnum(Durability.class)));
         ifSet(Setting.CONSISTENCY, value -> options.consistency(value.asEnum(Consistency.class)));
         ifSet(Setting.COMPRESSION, value -> options.compression(value.asBoolean()));
@@ -385,12 +389,11 @@ final class ServerSettings {
         }
     }
 
-    private static String backend(SettingValue given, Supplier<List<String>> backends) {
+    private static String provider(SettingValue given, Class<?> service, List<String> there) {
         String wanted = given.value().toLowerCase(Locale.ROOT);
-        List<String> there = backends.get();
         if (!there.contains(wanted)) {
-            throw given.invalid("allowed are " + String.join(", ", there)
-                    + Providers.missingArtifactHint(LogStoreProvider.class, wanted));
+            throw given.invalid(
+                    "allowed are " + String.join(", ", there) + Providers.missingArtifactHint(service, wanted));
         }
         return wanted;
     }

@@ -39,6 +39,9 @@ enum Setting {
     CONFIG("file", "read settings from this file, one per line, as in 'durability medium'; a redis.conf works too"),
     ENGINE("name", "consensus engine (default: the engine of the existing directory, else raft, Huck's own engine)"),
     BACKEND("name", "log store: " + Setting.BACKENDS + " (default: the store of the existing directory, else segment)"),
+    TRANSPORT(
+            "name",
+            "transport for clients and peers, the same on all nodes: " + Setting.TRANSPORTS + " (default: redcon)"),
     DURABILITY(
             "level",
             "when nodes sync a write to disk: low (every ten seconds), medium (every second),"
@@ -113,6 +116,8 @@ enum Setting {
 
     /** Placeholder in the help for the names of the available log stores. */
     static final String BACKENDS = "{backends}";
+    /** Placeholder in the help for the names of the available transports. */
+    static final String TRANSPORTS = "{transports}";
     /** Placeholder in the help for the program's default port. */
     static final String DEFAULT_PORT = "{port}";
     /** Placeholder in the help for the program's default directory. */

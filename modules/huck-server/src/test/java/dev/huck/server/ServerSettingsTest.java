@@ -67,6 +67,14 @@ class ServerSettingsTest {
     }
 
     @Test
+    void transportIsChosenByOptionOrVariable() {
+        assertEquals("", options("-d d").transport());
+        assertEquals("redcon", options("--transport Redcon").transport());
+        assertEquals(
+                "redcon", options("-d d", Map.of("HUCK_TRANSPORT", "redcon")).transport());
+    }
+
+    @Test
     void longOptionsAlsoWorkWithASingleDash() {
         Options options =
                 options("-dir d -join 7482 -backend memory -durability low -consistency medium -loglevel debug");
@@ -306,6 +314,7 @@ class ServerSettingsTest {
                 "--durability x          | --durability 'x': allowed are low, medium, high",
                 "--consistency strong    | --consistency 'strong': allowed are low, medium, high",
                 "--backend bolt          | --backend 'bolt': allowed are lmdb, memory",
+                "--transport quic        | --transport 'quic': allowed are redcon",
                 "-p x                    | --port 'x': a number from 0 to 65535 is needed",
                 "-p 65536                | --port '65536': a number from 0 to 65535 is needed",
                 "-p -1                   | --port '-1': a number from 0 to 65535 is needed",

@@ -239,7 +239,7 @@ class SettingsPrinterTest {
             assertTrue(lines.get(i).startsWith("test: " + file + ":" + (i + 1) + ": "), lines::toString);
         }
         assertEquals(2, run(Map.of(), "--check-config", "-a", "0.0.0.0"));
-        assertTrue(err.toString(UTF_8).contains("so set a password"), err::toString);
+        assertTrue(err.toString(UTF_8).contains("set a password for clients"), err::toString);
         assertEquals(2, run(Map.of("HUCK_AUTH", "x"), "--check-config", "-a", "0.0.0.0"));
         assertTrue(err.toString(UTF_8).contains("--peer-secret-file"), err::toString);
         Map<String, String> secrets = Map.of("HUCK_AUTH", "x", "HUCK_PEER_SECRET", "y");

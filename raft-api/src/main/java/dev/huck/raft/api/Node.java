@@ -1,6 +1,8 @@
 package dev.huck.raft.api;
 
 import dev.huck.raft.api.internal.PathNames;
+import dev.huck.raft.api.internal.TransportCheck;
+import dev.huck.raft.api.spi.Engine;
 import dev.huck.raft.api.spi.Providers;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +41,9 @@ public interface Node extends AutoCloseable {
      */
     static Node open(Options options, Supplier<? extends Machine> machine) {
         PathNames.check(options);
-        return Providers.engine(options.engine(), options.directory()).open(options, machine);
+        Engine engine = Providers.engine(options.engine(), options.directory());
+        TransportCheck.checkIfAny(options);
+        return engine.open(options, machine);
     }
 
     /**

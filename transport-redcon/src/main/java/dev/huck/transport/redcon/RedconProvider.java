@@ -2,10 +2,13 @@ package dev.huck.transport.redcon;
 
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.spi.SecurityOption;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.api.spi.TransportProvider;
 import dev.huck.transport.redcon.service.ProtocolPluginLoader;
 import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
 
 /** Provides the transport "redcon": RESP and peer links on one port, over Netty. */
 public final class RedconProvider implements TransportProvider {
@@ -16,6 +19,16 @@ public final class RedconProvider implements TransportProvider {
     @Override
     public String name() {
         return "redcon";
+    }
+
+    @Override
+    public Optional<Set<SecurityOption>> securityOptions() {
+        return Optional.of(Set.of(
+                SecurityOption.PASSWORD,
+                SecurityOption.PEER_SECRET,
+                SecurityOption.TLS,
+                SecurityOption.CLIENT_LIMITS,
+                SecurityOption.CLUSTER_PORTS));
     }
 
     @Override

@@ -4,7 +4,6 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.internal.Exposure;
 import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.api.internal.NumberSetting;
 import dev.huck.raft.api.spi.Gateway;
@@ -166,9 +165,6 @@ final class RedconTransport implements Transport {
             host = InetAddress.getByName(wanted.host());
         } catch (UnknownHostException e) {
             throw new IOException("can't listen on " + wanted + ": the host is not known", e);
-        }
-        if (!host.isLoopbackAddress()) {
-            Exposure.check(options, wanted);
         }
         return new RedconTransport(options, protocols, wanted, host, tls(options));
     }

@@ -38,25 +38,6 @@ class TransportStartupTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.0.0.0:0", "[::]:0"})
-    void nonLoopbackBindIsRefusedWithoutAuthentication(String address) {
-        HuckException refused = assertThrows(HuckException.StartFailed.class, () -> new RedconProvider()
-                .open(Options.builder().address(address).build()));
-        assertTrue(
-                refused.getMessage().startsWith("ERR refusing to listen on " + address + " without authentication: "),
-                refused.getMessage());
-        assertTrue(refused.getMessage().contains("--insecure"), refused.getMessage());
-    }
-
-    @Test
-    void insecureOptionAllowsANonLoopbackBind() throws IOException {
-        try (Transport transport = new RedconProvider()
-                .open(Options.builder().address("0.0.0.0:0").insecure(true).build())) {
-            assertTrue(transport.address().startsWith("0.0.0.0:"), transport.address());
-        }
-    }
-
-    @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void ioThreadsWorkWithTheApisOfNetty41AndNetty42(boolean netty41) throws Exception {
         IoThreads threads = IoThreads.open(netty41);

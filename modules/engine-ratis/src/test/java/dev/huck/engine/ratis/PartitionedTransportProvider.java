@@ -2,11 +2,13 @@ package dev.huck.engine.ratis;
 
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.Providers;
+import dev.huck.raft.api.spi.SecurityOption;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.api.spi.TransportProvider;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -26,10 +28,18 @@ public final class PartitionedTransportProvider implements TransportProvider {
         return "partitioned";
     }
 
+    private static TransportProvider real() {
+        return Providers.choose(TransportProvider.class, TransportProvider::name, "redcon");
+    }
+
+    @Override
+    public Optional<Set<SecurityOption>> securityOptions() {
+        return real().securityOptions();
+    }
+
     @Override
     public Transport open(Options options) throws IOException {
-        Transport real = Providers.choose(TransportProvider.class, TransportProvider::name, "redcon")
-                .open(options);
+        Transport real = real().open(options);
         return (Transport) Proxy.newProxyInstance(
                 Transport.class.getClassLoader(), new Class<?>[] {Transport.class}, (proxy, method, arguments) -> {
                     boolean isDropped = method.getName().startsWith("send")

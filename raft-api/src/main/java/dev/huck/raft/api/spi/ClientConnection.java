@@ -10,7 +10,7 @@ public interface ClientConnection {
     /**
      * The client's address.
      *
-     * @return a text for logs, such as host:port
+     * @return a text for logs, such as host:port. Wrong passwords are counted for the text before its last colon
      */
     String remote();
 

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 public interface Session {
 
     /**
-     * Submits a command. Its reply is written after those of all earlier commands.
+     * Submits a command. Its reply is written after those of all earlier commands. The engine checks the client's
+     * rights, and answers {@code AUTH} if the transport has no {@linkplain Transport#commands such command}.
      *
      * @param command the command
      */

@@ -15,6 +15,11 @@ import java.util.concurrent.CompletionStage;
 /**
  * Transmits frames between peers and serves clients, on the same port. A transport knows nothing about consensus:
  * frames are opaque, and the transport may lose, repeat and reorder them.
+ *
+ * <p><b>Security.</b> The engine trusts every frame that it is given. Authenticating peers, TLS and the limits on clients
+ * are the transport's duties, which {@link SecurityOption} describes and {@link TransportProvider#securityOptions}
+ * declares. The engine checks the listening address, answers {@code AUTH}, and checks the rights of each submitted
+ * command.
  */
 public interface Transport extends AutoCloseable {
 
@@ -111,7 +116,8 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * The commands that the transport handles itself, such as {@code HELLO}, for {@code COMMAND}.
+     * The commands that the transport handles itself, such as {@code HELLO}, for {@code COMMAND}. The engine
+     * answers {@code AUTH} unless it is among them.
      *
      * @return the commands' descriptions
      */

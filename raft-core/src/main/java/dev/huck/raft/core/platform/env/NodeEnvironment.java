@@ -153,6 +153,11 @@ public interface NodeEnvironment extends AutoCloseable {
      */
     Transport openTransport() throws IOException;
 
+    /** @return why the open transport is unfit for ACL users; null if it is fit */
+    default @Nullable String objectionToUsers() {
+        return null;
+    }
+
     /** @return the replica that this environment belongs to; null for a node, and thus for its default group */
     default @Nullable ReplicaIdentity replica() {
         return null;

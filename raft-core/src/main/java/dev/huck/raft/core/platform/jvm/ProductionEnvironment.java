@@ -3,13 +3,13 @@ package dev.huck.raft.core.platform.jvm;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.HuckException.StartFailed;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.internal.TransportCheck;
 import dev.huck.raft.api.spi.BootId;
 import dev.huck.raft.api.spi.DiscoveryProvider;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.api.spi.LogStoreProvider;
 import dev.huck.raft.api.spi.Providers;
 import dev.huck.raft.api.spi.Transport;
-import dev.huck.raft.api.spi.TransportProvider;
 import dev.huck.raft.core.platform.env.DiskSpace;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.HeapMeter;
@@ -69,6 +69,7 @@ public final class ProductionEnvironment implements NodeEnvironment {
     private final RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
     private final List<TaskQueueThread> threads = new CopyOnWriteArrayList<>();
     private boolean forgetsLog;
+    private volatile @Nullable String objectionToUsers;
 
     /**
      * Creates the environment and locks the node's directory.
@@ -353,10 +354,16 @@ public final class ProductionEnvironment implements NodeEnvironment {
 
     @Override
     public Transport openTransport() throws IOException {
-        return Providers.choose(TransportProvider.class, TransportProvider::name, options.transport())
-                .open(options.toBuilder()
-                        .memoryBudgetBytes(memoryBudget(options.memoryBudgetBytes()))
-                        .build());
+        TransportCheck check = new TransportCheck(options.toBuilder()
+                .memoryBudgetBytes(memoryBudget(options.memoryBudgetBytes()))
+                .build());
+        objectionToUsers = check.objectionToUsers().orElse(null);
+        return check.open(LOG::warn);
+    }
+
+    @Override
+    public @Nullable String objectionToUsers() {
+        return objectionToUsers;
     }
 
     /**

@@ -44,13 +44,17 @@ final class AclCommands {
 
     private final Function<GroupChannel, CommandCatalog> catalog;
     private final AclFileCommands file;
+    private final @Nullable String objectionToUsers;
     private final SecureRandom random = new SecureRandom();
 
     /**
      * @param catalog returns the commands that ACL rules may name
      * @param file the file that {@code ACL SAVE} writes and {@code ACL LOAD} reads
+     * @param objectionToUsers why this node must not create users; null if it may
      */
-    AclCommands(Function<GroupChannel, CommandCatalog> catalog, AclFileCommands file) {
+    AclCommands(
+            Function<GroupChannel, CommandCatalog> catalog, AclFileCommands file, @Nullable String objectionToUsers) {
+        this.objectionToUsers = objectionToUsers;
         this.catalog = catalog;
         this.file = file;
     }
@@ -103,7 +107,7 @@ final class AclCommands {
                 admin("load", Arity.arity(1))
                         .flags("audit")
                         .help("Replaces the users of the cluster by those of the file users.acl of this node."),
-                (client, command) -> file.load(client, command, knownCommandNames(client)));
+                this::loadUsers);
         add(
                 table,
                 admin("log", Arity.arity(1, 2))
@@ -172,7 +176,20 @@ final class AclCommands {
         }
     }
 
+    /** An operator must not rely on a user whose rights the transport may ignore. */
+    private void requireTransportHonoursUsers() {
+        if (objectionToUsers != null) {
+            throw new CommandException("ERR " + objectionToUsers);
+        }
+    }
+
+    private void loadUsers(GroupChannel client, Command command) {
+        requireTransportHonoursUsers();
+        file.load(client, command, knownCommandNames(client));
+    }
+
     private void setUser(GroupChannel client, Command command) {
+        requireTransportHonoursUsers();
         requireAllMembersSupportAcl(client);
         String name = word(command, 1);
         if (AclUser.isInvalidName(name)) {

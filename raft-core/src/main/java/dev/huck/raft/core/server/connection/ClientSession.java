@@ -15,6 +15,7 @@ import dev.huck.raft.api.spi.Session;
 import dev.huck.raft.api.spi.SessionDetails;
 import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.raft.core.engine.ConnectionMemoryView;
+import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.model.entry.SessionTag;
 import dev.huck.raft.core.platform.logging.AuditLog;
 import dev.huck.raft.core.platform.logging.AuditLog.Actor;
@@ -56,6 +57,8 @@ public final class ClientSession
 
     private volatile String selectedGroup;
     private int unflushedCommands;
+    /** Whether the engine has answered an {@code AUTH} of this client. */
+    private boolean usesLogin;
 
     /** Null until the client's first audited command. */
     private @Nullable SessionAudit audit;
@@ -157,7 +160,11 @@ public final class ClientSession
 
     @Override
     public void submit(Command command) {
-        submit(command, ReadOptions.DEFAULT);
+        if (command.name().equals("auth") && isLogin(command)) {
+            submitLogin(command);
+        } else {
+            submit(command, ReadOptions.DEFAULT);
+        }
     }
 
     /** Submits a command with its own read options; unset options are taken from the settings. */
@@ -336,6 +343,30 @@ public final class ClientSession
     /** Whether the client has all permissions without a login. */
     public boolean isTrusted() {
         return principal == null;
+    }
+
+    /**
+     * Whether the engine must answer an {@code AUTH} that the transport has submitted. A transport with its own {@code AUTH}
+     * submits it only for a transaction. A state machine's {@code AUTH} is older than the engine's, so it stays in use for
+     * clients that need no login.
+     */
+    private boolean isLogin(Command auth) {
+        return !isTrusted()
+                && !context.commands().lookUp(auth).isFound()
+                && (usesLogin || !isLoggedIn() || !knows(auth));
+    }
+
+    /** Answers {@code AUTH [user] password}. */
+    void submitLogin(Command auth) {
+        usesLogin = true;
+        int last = auth.count() - 1;
+        String error;
+        if (last < 0 || last > 1) {
+            error = ApplicationErrors.message(CommandException.wrongNumberOfArguments(auth));
+        } else {
+            error = login(last == 0 ? null : auth.string(0), auth.bytes(last));
+        }
+        reply(error == null ? ReplySink::ok : sink -> sink.error(error));
     }
 
     @Override

@@ -10,7 +10,6 @@ import dev.huck.raft.api.internal.DeadlockCheckedFuture;
 import dev.huck.raft.api.internal.ForwardingAware;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
-import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.engine.reply.ReplyResultCollector;
 import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
@@ -179,7 +178,7 @@ public final class LocalClient implements InternalClient, ForwardingAware {
         if (options == null) {
             commands.write(command);
         } else if (isProxy && command.name().equals("auth")) {
-            login(command);
+            session.submitLogin(command);
         } else if (isProxy && command.name().equals("select") && command.count() == 1) {
             select(command);
         } else if (isProxy && command.name().equals("reset")) {
@@ -189,21 +188,6 @@ public final class LocalClient implements InternalClient, ForwardingAware {
             session.submit(command, options);
         }
         session.flush();
-    }
-
-    /** Handles {@code AUTH}, which the transport would handle for a network client. */
-    private void login(Command command) {
-        int last = command.count() - 1;
-        String error = last < 0 || last > 1
-                ? ApplicationErrors.message(CommandException.wrongNumberOfArguments(command))
-                : session.login(last == 0 ? null : command.string(0), command.bytes(last));
-        session.reply(sink -> {
-            if (error == null) {
-                sink.ok();
-            } else {
-                sink.error(error);
-            }
-        });
     }
 
     /** Database 0 needs no permission, because every client starts there and a connection may serve several users. */

@@ -13,6 +13,7 @@ import dev.huck.raft.core.engine.reply.MonitorLineFormatter;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.server.acl.AclLog;
 import dev.huck.raft.core.server.acl.AuthenticationUserTable;
@@ -27,12 +28,16 @@ import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.pubsub.PubSubService;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Creates the state machine thread and the context of the connections, and connects the two. Connections call {@link StateMachineRunner}
  * directly; the runner reaches the connections only through {@link ConnectedClients}.
  */
 public final class ServerWiring implements ConnectedClients {
+    private static final Logger LOG = EngineLogger.of(ServerWiring.class);
+
+    private final @Nullable String objectionToUsers;
     private final ReplicatedState state;
     private final SharedConnectionContext context;
     private final StateMachineRunner runner;
@@ -57,6 +62,7 @@ public final class ServerWiring implements ConnectedClients {
             GroupContext group) {
         NodeEnvironment env = host.environment();
         Options options = host.options();
+        this.objectionToUsers = env.objectionToUsers();
         this.state = new ReplicatedState(machines, snapshots, this::now, host.clock()::agreedNanos);
         AuthenticationUserTable users = new AuthenticationUserTable();
         Authenticator inherited = group.sharedAuthenticator();
@@ -175,6 +181,10 @@ public final class ServerWiring implements ConnectedClients {
     public void recheckPermissions() {
         context.connections().recheckPermissions();
         context.group().onUsersChanged();
+        if (objectionToUsers != null) {
+            // The users come from another node or from existing data, and a committed entry can't be refused.
+            LOG.warn("this cluster has users, but {}", objectionToUsers);
+        }
     }
 
     @Override

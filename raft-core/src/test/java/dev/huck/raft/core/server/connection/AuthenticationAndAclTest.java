@@ -7,20 +7,27 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Answer;
+import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.core.server.machine.ReplicatedClientState;
 import dev.huck.raft.core.testing.CommandProcessingFixture;
 import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +68,49 @@ class AuthenticationAndAclTest {
 
     private void set(String rules) {
         assertEquals("+OK", received(owner.send("ACL SETUSER " + rules)));
+    }
+
+    @Test
+    void engineAnswersAuthInOrderIfTheTransportDoesNot() {
+        set("app on >pen +ping");
+        assertEquals(
+                "-NOAUTH Authentication required. -" + WRONG_PASSWORD + " +OK +PONG",
+                received(shell.connect().send("PING", "AUTH app pencil", "AUTH app pen", "PING")));
+    }
+
+    @Test
+    void machineGetsItsOwnAuthOnlyFromClientsThatNeedNoLogin() throws IOException {
+        CommandTable table = CommandTable.builder()
+                .read("auth", Arity.arity(1), (context, command, reply) -> reply.simple("MACHINE"))
+                .build();
+        Supplier<Machine> machine = () -> new Machine() {
+            @Override
+            public CommandTable commands() {
+                return table;
+            }
+
+            @Override
+            public void command(Applier applier, Command command) {
+                applier.reply(reply -> reply.simple("MACHINE"));
+            }
+
+            @Override
+            public Snapshot snapshot() {
+                return out -> {};
+            }
+
+            @Override
+            public void restore(DataInput in) {}
+        };
+        for (boolean hasPassword : new boolean[] {false, true}) {
+            shell = new CommandProcessingFixture(
+                    (hasPassword ? Options.builder().password("pen") : Options.builder()).build(), machine);
+            shell.boot();
+            shell.machines.start(0);
+            assertEquals(
+                    hasPassword ? "+OK +OK" : "+MACHINE +MACHINE",
+                    received(shell.connect().send("AUTH pen", "AUTH pen")));
+        }
     }
 
     @Test

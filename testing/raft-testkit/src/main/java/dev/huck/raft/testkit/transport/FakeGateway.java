@@ -12,8 +12,10 @@ import dev.huck.raft.api.spi.Session;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.api.spi.TransportProvider;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,21 +24,37 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A fake engine behind the transport under test. It records received frames, and answers each command with its first
- * argument.
+ * argument. If the options have a password, it runs commands only after a login.
  */
 final class FakeGateway implements Gateway, AutoCloseable {
     final BlockingQueue<byte[]> frames = new LinkedBlockingQueue<>();
     final List<RecordingSession> sessions = new CopyOnWriteArrayList<>();
     final List<FakeNodeClient> nodeClients = new CopyOnWriteArrayList<>();
+    /** How many commands the sessions have refused for lack of a login. */
+    final AtomicInteger refusals = new AtomicInteger();
+
     final Transport transport;
+    private final Options options;
 
     FakeGateway(TransportProvider provider, Options options) throws IOException {
-        transport = provider.open(options);
+        this.options = options;
+        this.transport = provider.open(options);
+    }
+
+    /** Returns the address of the node's port, followed by that of its cluster port if it has one. */
+    List<String> addresses() {
+        return options.clusterPort() == 0
+                ? List.of(transport.address())
+                : List.of(transport.address(), "127.0.0.1:" + options.clusterPort());
+    }
+
+    /** Whether a session has run a command with this name and first argument. */
+    boolean hasRun(String command) {
+        return sessions.stream().anyMatch(session -> session.commands.contains(command));
     }
 
     FakeGateway start() {
@@ -46,7 +64,7 @@ final class FakeGateway implements Gateway, AutoCloseable {
 
     @Override
     public RecordingSession connected(ClientConnection connection) {
-        RecordingSession guest = new RecordingSession(connection, () -> client(connection.remote()));
+        RecordingSession guest = new RecordingSession(connection);
         sessions.add(guest);
         return guest;
     }
@@ -94,8 +112,7 @@ final class FakeGateway implements Gateway, AutoCloseable {
     }
 
     /** A fake handler of one client's connection, which records its commands. */
-    static final class RecordingSession implements Session {
-        private final Supplier<Client> client;
+    final class RecordingSession implements Session {
         /** The command after which an {@link EchoHandler} takes over the connection. */
         static final String LEAVE = "leave";
 
@@ -119,8 +136,9 @@ final class FakeGateway implements Gateway, AutoCloseable {
         private boolean leaves;
         private List<Consumer<ReplySink>> batch = new ArrayList<>();
 
-        RecordingSession(ClientConnection connection, Supplier<Client> client) {
-            this.client = client;
+        private volatile boolean isLoggedIn = options.password().isEmpty();
+
+        RecordingSession(ClientConnection connection) {
             this.connection = connection;
         }
 
@@ -135,6 +153,13 @@ final class FakeGateway implements Gateway, AutoCloseable {
         @Override
         public void submit(Command command) {
             runExclusively(() -> {
+                if (command.name().equals("auth") || !isLoggedIn) {
+                    String error = command.name().equals("auth")
+                            ? login(null, command.bytes(command.count() - 1))
+                            : refusal(command);
+                    batch.add(error == null ? ReplySink::ok : reply -> reply.error(error));
+                    return;
+                }
                 if (command.name().equals(LEAVE)) {
                     connection.setReading(false); // the following bytes are not for this session
                     leaves = true;
@@ -147,12 +172,41 @@ final class FakeGateway implements Gateway, AutoCloseable {
         }
 
         @Override
+        public @Nullable String login(@Nullable String user, byte[] password) {
+            boolean isRight = options.password().equals(Optional.of(new String(password, StandardCharsets.UTF_8)));
+            if (isRight) {
+                isLoggedIn = true;
+            }
+            return isRight ? null : "WRONGPASS invalid username-password pair or user is disabled.";
+        }
+
+        @Override
+        public boolean isLoggedIn() {
+            return isLoggedIn;
+        }
+
+        @Override
+        public @Nullable String refusal(Command command) {
+            if (isLoggedIn || command.name().equals("auth")) {
+                return null;
+            }
+            refusals.incrementAndGet();
+            return "NOAUTH Authentication required.";
+        }
+
+        /** Sends a message that the client has not asked for, as the engine does from its own thread. */
+        synchronized void push(byte[] message) {
+            connection.replies().bulk(message);
+            connection.flush();
+        }
+
+        @Override
         public void reply(Consumer<ReplySink> respond) {
             runExclusively(() -> batch.add(respond));
         }
 
         @Override
-        public void flush() {
+        public synchronized void flush() {
             runExclusively(() -> {
                 if (pausesReading) {
                     connection.setReading(false);
@@ -176,7 +230,7 @@ final class FakeGateway implements Gateway, AutoCloseable {
                         successor.complete(echo);
                         return echo;
                     },
-                    client);
+                    () -> client(connection.remote()));
             if (!taken) {
                 successor.complete(null);
                 connection.setReading(true);

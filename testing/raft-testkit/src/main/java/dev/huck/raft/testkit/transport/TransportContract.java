@@ -12,6 +12,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.Lane;
+import dev.huck.raft.api.spi.SecurityOption;
 import dev.huck.raft.api.spi.TransportProvider;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
@@ -19,6 +20,8 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -45,6 +48,10 @@ import org.opentest4j.TestAbortedException;
  *
  * <p>All tests use free ports on loopback. A transport may lose frames, so tests resend them until they arrive.
  * Override {@link #client} to enable the tests with clients. Without it, JUnit reports them as skipped.
+ *
+ * <p>The provider must {@linkplain TransportProvider#securityOptions declare} its security options. Each declared option
+ * is tested, and the tests of the others are skipped. The tests of TLS and of partial commands assume TCP; for another
+ * protocol, override them.
  */
 public abstract class TransportContract {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -75,6 +82,25 @@ public abstract class TransportContract {
      */
     protected Optional<ProtocolClient> client(String address) throws IOException {
         return Optional.empty();
+    }
+
+    /**
+     * Override this for a transport that only connects peers. Otherwise a declared security option that concerns clients
+     * fails its tests without {@link #client}.
+     *
+     * @return true by default
+     */
+    protected boolean transportServesClients() {
+        return true;
+    }
+
+    /**
+     * How long the tests of security options wait for something that must happen.
+     *
+     * @return 30 seconds by default
+     */
+    protected Duration securityTestTimeout() {
+        return Duration.ofNanos(TIMEOUT_NANOS);
     }
 
     private FakeGateway open() throws IOException {
@@ -507,5 +533,101 @@ public abstract class TransportContract {
             assertEquals(MIB, socket.getInputStream().readAllBytes().length);
             until("the handler is notified of the close", () -> echo.closed.get() > 0);
         });
+    }
+
+    // ---- security options
+
+    @Test
+    public void theProviderDeclaresItsSecurityOptions() {
+        assertTrue(
+                provider().securityOptions().isPresent(),
+                "override TransportProvider.securityOptions(); return an empty set if the transport honours none");
+    }
+
+    @Test
+    public void theTransportListensOnlyOnTheGivenAddress() throws IOException {
+        try (SecurityFixture test = new SecurityFixture(this)) {
+            ClientChecks.listeningAddress(test);
+        }
+    }
+
+    private interface SecurityCheck {
+        void run(SecurityFixture test) throws IOException, GeneralSecurityException;
+    }
+
+    private void ifDeclared(SecurityOption option, SecurityCheck check) throws IOException, GeneralSecurityException {
+        try (SecurityFixture test = new SecurityFixture(this)) {
+            if (!test.declares(option)) {
+                throw new TestAbortedException(provider().name() + " does not declare " + option);
+            }
+            check.run(test);
+        }
+    }
+
+    private void withClients(SecurityOption option, SecurityCheck check) throws IOException, GeneralSecurityException {
+        if (!transportServesClients()) {
+            throw new TestAbortedException(provider().name() + " serves no clients");
+        }
+        ifDeclared(option, check);
+    }
+
+    @Test
+    public void noCommandRunsBeforeItsOwnClientHasLoggedIn() throws IOException, GeneralSecurityException {
+        withClients(SecurityOption.PASSWORD, ClientChecks::login);
+    }
+
+    @Test
+    public void theTransportsOwnCommandsNeedALoginToo() throws IOException, GeneralSecurityException {
+        withClients(SecurityOption.PASSWORD, ClientChecks::ownCommands);
+    }
+
+    @Test
+    public void aPeerWithoutTheSecretGetsAndDeliversNothing() throws IOException, GeneralSecurityException {
+        ifDeclared(SecurityOption.PEER_SECRET, PeerSecretChecks::strangers);
+    }
+
+    @Test
+    public void thePeerSecretCanBeIntroducedAndChangedNodeByNode() throws IOException, GeneralSecurityException {
+        ifDeclared(SecurityOption.PEER_SECRET, PeerSecretChecks::rotation);
+    }
+
+    @Test
+    public void plainTextIsNeitherServedNorSentWithTls() throws IOException, GeneralSecurityException {
+        ifDeclared(SecurityOption.TLS, test -> new TlsChecks(test).plainText());
+    }
+
+    @Test
+    public void anUntrustedCertificateIsRefused() throws IOException, GeneralSecurityException {
+        ifDeclared(SecurityOption.TLS, test -> new TlsChecks(test).certificates());
+    }
+
+    @Test
+    public void aCommandBeyondTheLimitsIsRefused() throws IOException, GeneralSecurityException {
+        withClients(SecurityOption.CLIENT_LIMITS, ClientChecks::sizes);
+    }
+
+    @Test
+    public void aClientBeyondMaxConnectionsIsRefused() throws IOException, GeneralSecurityException {
+        withClients(SecurityOption.CLIENT_LIMITS, ClientChecks::connections);
+    }
+
+    @Test
+    public void aClientThatDoesNotReadIsDisconnected() throws IOException, GeneralSecurityException {
+        withClients(SecurityOption.CLIENT_LIMITS, ClientChecks::output);
+    }
+
+    @Test
+    public void anIdleClientIsDisconnected() throws IOException, GeneralSecurityException {
+        withClients(SecurityOption.CLIENT_LIMITS, ClientChecks::idleTimeout);
+    }
+
+    @Test
+    public void aClientWithHalfACommandIsDisconnected() throws IOException, GeneralSecurityException {
+        withClients(SecurityOption.CLIENT_LIMITS, ClientChecks::partialCommandTimeout);
+    }
+
+    @Test
+    public void clientsAreServedAtAClusterPort() throws IOException, GeneralSecurityException {
+        withClients(SecurityOption.CLUSTER_PORTS, ClientChecks::clusterPorts);
     }
 }
