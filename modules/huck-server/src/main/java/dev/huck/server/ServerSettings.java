@@ -257,6 +257,7 @@ final class ServerSettings {
         ifSet(Setting.SNAPSHOT_RATE, value -> options.snapshotBytesPerSecond(value.asSize(Long.MAX_VALUE)));
         ifSet(Setting.DISK_WARNING, value -> options.diskWarningBytes(value.asSize(Long.MAX_VALUE)));
         ifSet(Setting.SNAPSHOTS_KEPT, value -> options.snapshotsKept(value.asInt(1, 1_000)));
+        ifSet(Setting.COMPARE_INTERVAL, value -> options.compareInterval(value.asDuration()));
         ifSet(Setting.MAX_ARGUMENTS, value -> options.maxArguments(value.asInt(1, Integer.MAX_VALUE)));
         ifSet(Setting.MAX_CONNECTIONS, value -> options.maxConnections(value.asInt(1, 1_000_000)));
     }

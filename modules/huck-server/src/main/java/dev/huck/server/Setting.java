@@ -97,6 +97,9 @@ enum Setting {
     SNAPSHOTS_KEPT("number", "number of snapshots to keep (default: 2)"),
     SNAPSHOTS_FROM_MEMBERS("", "as leader, delegate the sending of snapshots to learners or followers"),
     SNAPSHOT_RATE("size", "maximum bytes of snapshots that this node sends per second (default: unlimited)"),
+    COMPARE_INTERVAL(
+            "time",
+            "least time between two comparisons of the replicas' states; 0 compares them only on command (default: 1m)"),
     DISK_WARNING(
             "size",
             "warn when the data directory is larger than this (default: warn only when the disk is nearly full)"),

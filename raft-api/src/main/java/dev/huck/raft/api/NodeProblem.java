@@ -14,6 +14,8 @@ public record NodeProblem(Kind kind, String node, String description) {
     public enum Kind {
         /** No node that responds reaches the node. */
         DOWN,
+        /** The node's state of some group differs from that on other nodes, or did so within the last ten minutes. */
+        DIVERGED,
         /** Two running nodes can't reach each other. */
         LINK,
         /** Small messages reach another node, but large ones do not. */

@@ -452,6 +452,16 @@ public final class Options {
         return values.snapshotsKept;
     }
 
+    /**
+     * The least time between two regular comparisons of a group's replicas; see {@link Machine#comparableState}. The time grows
+     * with the states, so that their checksums take at most half a percent of one processor.
+     *
+     * @return default 1 minute; zero if states are compared only on command
+     */
+    public Duration compareInterval() {
+        return values.compareInterval;
+    }
+
     /** @return how many bytes of log entries before a snapshot are kept for slow followers; default 16 MiB */
     public long logTailBytes() {
         return values.logTailBytes;
@@ -691,6 +701,7 @@ public final class Options {
         private long snapshotEveryBytes = 64L << 20;
         private boolean isSnapshotIntervalFixed;
         private int snapshotsKept = 2;
+        private Duration compareInterval = Duration.ofMinutes(1);
         private long logTailBytes = 16L << 20;
         private Duration sessionExpiry = Duration.ofHours(1);
         private int maxSessions = 10_000;
@@ -768,6 +779,7 @@ public final class Options {
             this.snapshotEveryBytes = other.snapshotEveryBytes;
             this.isSnapshotIntervalFixed = other.isSnapshotIntervalFixed;
             this.snapshotsKept = other.snapshotsKept;
+            this.compareInterval = other.compareInterval;
             this.logTailBytes = other.logTailBytes;
             this.sessionExpiry = other.sessionExpiry;
             this.maxSessions = other.maxSessions;
@@ -1242,6 +1254,12 @@ public final class Options {
             return this;
         }
 
+        /** Sets {@link Options#compareInterval}. */
+        public Builder compareInterval(Duration value) {
+            this.compareInterval = value;
+            return this;
+        }
+
         /** Sets {@link Options#logTailBytes}. */
         public Builder logTailBytes(long value) {
             this.logTailBytes = value;
@@ -1338,6 +1356,9 @@ public final class Options {
                         kind.equals(Groups.DEFAULT) || kinds.containsKey(kind),
                         "whileLeader names the unknown kind '" + kind + "': register it with kind(name, machine)");
             }
+            check(
+                    compareInterval.isZero() || (compareInterval.toSeconds() >= 1 && compareInterval.toDays() <= 365),
+                    "compareInterval must be zero, or between a second and a year");
             check(snapshotsKept >= 1, "snapshotsKept must be at least 1");
             check(maxCommandBytes >= 1024 && maxCommandBytes <= 512 << 20, "maxCommandBytes must be 1 KiB to 512 MiB");
             check(memoryBudgetBytes >= 1 << 20, "memoryBudgetBytes must be at least 1 MiB");

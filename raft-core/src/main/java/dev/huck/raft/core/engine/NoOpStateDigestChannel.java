@@ -10,6 +10,10 @@ import org.jspecify.annotations.Nullable;
  * @param self this node's store id
  */
 public record NoOpStateDigestChannel(long self) implements StateDigestChannel {
+    @Override
+    public boolean isSupported() {
+        return false;
+    }
 
     @Override
     public @Nullable String addressOf(long member) {

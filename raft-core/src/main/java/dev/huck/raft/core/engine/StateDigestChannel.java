@@ -9,6 +9,11 @@ public interface StateDigestChannel {
     /** Returns this node's store id. */
     long self();
 
+    /** Whether the engine delivers these messages at all. */
+    default boolean isSupported() {
+        return true;
+    }
+
     /**
      * Returns the address of a member.
      *

@@ -44,6 +44,7 @@ final class ReplicaOptions {
                 .checkInvariants(node.checkInvariants())
                 .refusesHiddenCommands(node.refusesHiddenCommands())
                 .snapshotsKept(node.snapshotsKept())
+                .compareInterval(node.compareInterval())
                 .snapshotsFromMembers(node.snapshotsFromMembers())
                 .snapshotBytesPerSecond(node.snapshotBytesPerSecond())
                 .logTailBytes(node.logTailBytes())

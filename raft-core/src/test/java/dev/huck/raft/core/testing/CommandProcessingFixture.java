@@ -24,6 +24,7 @@ import dev.huck.raft.core.platform.env.ClusterClock;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.jvm.ChecksumCost;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
 import dev.huck.raft.core.platform.jvm.DiskBudget;
@@ -159,6 +160,7 @@ public final class CommandProcessingFixture {
                 new StartupReplay(),
                 new VersionHold(options),
                 new ProblemSources(),
+                new ChecksumCost(),
                 new ClusterClock(env),
                 null);
         builtIns = new BuiltInCommands(

@@ -137,6 +137,8 @@ public enum CoverageMark {
     DIVERGENCE_PARTNER_REBUILT("the search ends because the other state machine was rebuilt meanwhile"),
     DIVERGENCE_IGNORES_EARLIER_REPLY("a search ignores the reply to an earlier request"),
     DIVERGENCE_WITHOUT_MAJORITY("no majority of voters agrees, so no node is blamed"),
+    CHECKSUMS_DIFFER("replicas with equal results find that their states differ"),
+    COMPARISON_SKIPPED_IN_CATCH_UP("a replica that is catching up skips a regular comparison"),
     DIVERGED_MACHINE_REBUILT("a diverged state machine is rebuilt from an earlier snapshot"),
     DIVERGED_MACHINE_UNRECOVERABLE("a diverged state machine can't be rebuilt, and stays out of service"),
 

@@ -1,10 +1,14 @@
 package dev.huck.raft.core.model.message;
 
+import java.util.Map;
+
 /**
  * The messages with which nodes compare digests of all commands that their state machines have applied, and of the
- * results. They are handled outside the consensus core, which does not depend on them.
+ * results, and checksums of their states. They are handled outside the consensus core, which does not depend on them.
  */
 public sealed interface DigestMessage extends PeerMessage {
+    /** The first version of the peer protocol in which replicas compare checksums of their states. */
+    int CHECKSUM_PROTOCOL = 6;
 
     /** A visitor with one method for each record type, so that the compiler detects a handler that misses a type. */
     interface Handler {
@@ -13,6 +17,10 @@ public sealed interface DigestMessage extends PeerMessage {
         void on(DigestRequest question);
 
         void on(DigestReply answer);
+
+        void on(ChecksumRequest request);
+
+        void on(ChecksumReply reply);
     }
 
     /** Calls the handler's method for this record type. */
@@ -67,6 +75,49 @@ public sealed interface DigestMessage extends PeerMessage {
         /** @return whether the sender has the digest */
         public boolean isKnown() {
             return index >= oldest && index <= newest;
+        }
+
+        @Override
+        public void handle(Handler handler) {
+            handler.on(this);
+        }
+    }
+
+    /**
+     * Asks another node for the checksum of its state.
+     *
+     * @param index an entry that has a command to compare the states
+     */
+    record ChecksumRequest(long index) implements DigestMessage {
+        @Override
+        public void handle(Handler handler) {
+            handler.on(this);
+        }
+    }
+
+    /**
+     * The checksum of a state. Sent to all members once it is computed, and on request.
+     *
+     * @param storeId the sender's store
+     * @param index the last entry that the state includes
+     * @param digest the digest of all entries up to that index; 0 without a checksum
+     * @param parts the values of the checksum's parts, in their order; empty without a checksum
+     */
+    record ChecksumReply(long storeId, long index, Progress progress, long digest, Map<String, Long> parts)
+            implements DigestMessage {
+        /** How far the sender is with the checksum. */
+        public enum Progress {
+            /** The sender has not applied the entry yet. */
+            BEHIND,
+            COMPUTING,
+            DONE,
+            /** The sender has skipped the entry, has begun a later comparison, or is out of service. */
+            UNAVAILABLE
+        }
+
+        /** Creates a reply without a checksum. */
+        public ChecksumReply(long storeId, long index, Progress progress) {
+            this(storeId, index, progress, 0, Map.of());
         }
 
         @Override

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param replay shared by all replicas of the node
  * @param hold shared by all replicas of the node
  * @param problems finds the problems that the node reports to the other members
+ * @param checksumCost limits how often replicas compare their states
  * @param clock the time of day that the node believes
  * @param heap monitors the heap; null if the heap can't be measured
  */
@@ -35,6 +36,7 @@ public record ProcessResources(
         StartupReplay replay,
         VersionHold hold,
         ProblemSources problems,
+        ChecksumCost checksumCost,
         ClusterClock clock,
         @Nullable HeapMonitor heap) {
 
@@ -53,6 +55,7 @@ public record ProcessResources(
                 new StartupReplay(),
                 new VersionHold(options),
                 new ProblemSources(),
+                new ChecksumCost(),
                 new ClusterClock(environment),
                 environment
                         .heap()
@@ -75,6 +78,7 @@ public record ProcessResources(
                 replay,
                 hold,
                 problems.forReplica(),
+                checksumCost.forReplica(),
                 clock,
                 heap);
     }
@@ -102,6 +106,7 @@ public record ProcessResources(
     public void stopThreads() {
         metrics.detach();
         problems.detach();
+        checksumCost.detach();
         disk.budget().remove(disk);
         if (heap != null && environment.replica() == null) {
             heap.stop();

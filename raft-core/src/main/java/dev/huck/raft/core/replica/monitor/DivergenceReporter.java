@@ -34,14 +34,15 @@ public final class DivergenceReporter {
     }
 
     void log(StateDivergence finding, Configuration configuration) {
-        String where = (finding.exact() ? "at index " : "at or before index ") + finding.index();
+        String where = finding.location();
         if (finding.outlier() == self) {
             ownDivergenceIndex = finding.index();
             LOG.error(
-                    "THIS NODE'S STATE DIFFERS FROM ALL OTHERS', first {}: the machine's result differs from that on"
+                    "THIS NODE'S STATE DIFFERS FROM ALL OTHERS', first {}: the machine's {} differs from that on"
                             + " {}. It serves nothing until it has been rebuilt. Either the machine is not deterministic,"
-                            + " or this computer's memory or disk is unreliable",
+                            + " or this node runs a changed program, or this computer's memory or disk is unreliable",
                     where,
+                    finding.part() == null ? "result" : "data",
                     peers.describe(finding.others()));
         } else if (finding.outlier() != 0) {
             LOG.error(

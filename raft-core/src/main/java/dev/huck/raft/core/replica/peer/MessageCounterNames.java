@@ -50,6 +50,8 @@ record MessageCounterNames(String sent, String received) {
             named(DigestMessage.DigestReport.class, "comparison_report"),
             named(DigestMessage.DigestRequest.class, "comparison_question"),
             named(DigestMessage.DigestReply.class, "comparison_answer"),
+            named(DigestMessage.ChecksumRequest.class, "checksum_request"),
+            named(DigestMessage.ChecksumReply.class, "checksum_reply"),
             named(MemberStatusMessage.StatusRequest.class, "roll_call_question"),
             named(MemberStatusMessage.StatusReply.class, "roll_call_answer"),
             named(TransportMessage.TransportRequest.class, "transport_request"),

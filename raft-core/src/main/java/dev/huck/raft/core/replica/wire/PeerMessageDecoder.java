@@ -1,6 +1,7 @@
 package dev.huck.raft.core.replica.wire;
 
 import dev.huck.raft.api.Role;
+import dev.huck.raft.api.StateChecksum;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.Configuration;
@@ -12,6 +13,7 @@ import dev.huck.raft.core.model.cluster.ProgramSummary;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.message.BootstrapAnnouncement;
 import dev.huck.raft.core.model.message.DigestMessage;
+import dev.huck.raft.core.model.message.DigestMessage.ChecksumReply.Progress;
 import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.model.message.JoinMessage.ConfirmJoin;
 import dev.huck.raft.core.model.message.JoinMessage.JoinInvitation;
@@ -42,7 +44,7 @@ import dev.huck.raft.core.model.message.RaftMessage.TimeoutNow;
 import dev.huck.raft.core.model.message.RaftMessage.VoteReply;
 import dev.huck.raft.core.model.message.TransportMessage;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +53,9 @@ import org.jspecify.annotations.Nullable;
 final class PeerMessageDecoder {
     static final EnumCodes<Role> ROLE =
             new EnumCodes<>(List.of(Role.FOLLOWER, Role.CANDIDATE, Role.LEADER, Role.LEARNER, Role.SHUTDOWN));
+
+    static final EnumCodes<Progress> PROGRESS =
+            new EnumCodes<>(List.of(Progress.BEHIND, Progress.COMPUTING, Progress.DONE, Progress.UNAVAILABLE));
 
     static final byte PRE_VOTE = 1;
     static final byte PRE_VOTE_REPLY = 2;
@@ -83,6 +88,8 @@ final class PeerMessageDecoder {
     static final byte CONFIRM_JOIN = 40;
     static final byte TRANSPORT_REQUEST = 41;
     static final byte TRANSPORT_REPLY = 42;
+    static final byte CHECKSUM_REQUEST = 43;
+    static final byte CHECKSUM_REPLY = 44;
 
     /** The encoded size of an entry in {@link Append} without its payload: the term and the payload's length. */
     private static final int ENTRY_HEADER = 8 + 4;
@@ -99,6 +106,9 @@ final class PeerMessageDecoder {
     static int version(PeerMessage message) {
         if (message instanceof TransportMessage) {
             return TransportMessage.MIN_PROTOCOL;
+        }
+        if (message instanceof DigestMessage.ChecksumRequest || message instanceof DigestMessage.ChecksumReply) {
+            return DigestMessage.CHECKSUM_PROTOCOL;
         }
         if (message instanceof ConfirmJoin question && !question.program().isEmpty()) {
             return ProgramSummary.MIN_PROTOCOL;
@@ -150,6 +160,10 @@ final class PeerMessageDecoder {
             case DIGEST_REQUEST -> new DigestMessage.DigestRequest(in.i64(), in.i64());
             case DIGEST_REPLY ->
                 new DigestMessage.DigestReply(in.i64(), in.i64(), in.i64(), in.i64(), in.i64(), in.i64());
+            case CHECKSUM_REQUEST -> new DigestMessage.ChecksumRequest(in.i64());
+            case CHECKSUM_REPLY ->
+                new DigestMessage.ChecksumReply(
+                        in.i64(), in.i64(), in.coded(PROGRESS, "a progress"), in.i64(), checksumParts(in));
             case TRANSPORT_REQUEST ->
                 new TransportMessage.TransportRequest(in.i64(), ForwardingCodec.command(in.bytes()));
             case TRANSPORT_REPLY -> new TransportMessage.TransportReply(in.i64(), in.text());
@@ -261,11 +275,20 @@ final class PeerMessageDecoder {
             throw new MalformedFrameException(
                     "cut off: " + count + " figures announced, " + in.remaining() + " bytes left");
         }
-        Map<String, Long> statistics = new HashMap<>();
+        Map<String, Long> statistics = new LinkedHashMap<>();
         for (int i = 0; i < count; i++) {
             statistics.put(in.text(), in.i64());
         }
         return statistics;
+    }
+
+    private static Map<String, Long> checksumParts(PeerFrameReader in) throws MalformedFrameException {
+        Map<String, Long> parts = statistics(in);
+        try {
+            return StateChecksum.fromValues(parts).values();
+        } catch (IllegalArgumentException e) {
+            throw new MalformedFrameException("nonsense: " + e.getMessage());
+        }
     }
 
     private static Configuration configuration(PeerFrameReader in) throws MalformedFrameException {

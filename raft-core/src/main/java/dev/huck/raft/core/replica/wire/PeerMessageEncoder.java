@@ -37,6 +37,7 @@ import dev.huck.raft.core.model.message.RaftMessage.TimeoutNow;
 import dev.huck.raft.core.model.message.RaftMessage.VoteReply;
 import dev.huck.raft.core.model.message.TransportMessage;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Writes messages as {@link PeerMessageDecoder} reads them: a byte for the type, then the fields in the order of the record. */
@@ -314,12 +315,16 @@ final class PeerMessageEncoder implements PeerMessage.Handler, RaftMessage.Handl
         out.i64(m.storeId());
         out.i8(PeerMessageDecoder.ROLE.of(m.role()));
         if (!m.statistics().isEmpty()) {
-            out.i32(m.statistics().size());
-            m.statistics().forEach((name, value) -> {
-                out.text(name);
-                out.i64(value);
-            });
+            namedValues(m.statistics());
         }
+    }
+
+    private void namedValues(Map<String, Long> values) {
+        out.i32(values.size());
+        values.forEach((name, value) -> {
+            out.text(name);
+            out.i64(value);
+        });
     }
 
     private void member(Member member) {
@@ -367,6 +372,22 @@ final class PeerMessageEncoder implements PeerMessage.Handler, RaftMessage.Handl
         out.i64(m.oldest());
         out.i64(m.newest());
         out.i64(m.digest());
+    }
+
+    @Override
+    public void on(DigestMessage.ChecksumRequest m) {
+        out.i8(PeerMessageDecoder.CHECKSUM_REQUEST);
+        out.i64(m.index());
+    }
+
+    @Override
+    public void on(DigestMessage.ChecksumReply m) {
+        out.i8(PeerMessageDecoder.CHECKSUM_REPLY);
+        out.i64(m.storeId());
+        out.i64(m.index());
+        out.i8(PeerMessageDecoder.PROGRESS.of(m.progress()));
+        out.i64(m.digest());
+        namedValues(m.parts());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.server.apply;
 
+import dev.huck.raft.api.Command;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.engine.ClientRequest;
 import dev.huck.raft.core.model.entry.EntryCommandReader;
@@ -7,9 +8,11 @@ import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.server.blocking.BlockedClients;
 import dev.huck.raft.core.server.blocking.BlockedCommandWaker;
 import dev.huck.raft.core.server.divergence.FailedStepResolver;
+import dev.huck.raft.core.server.divergence.StateComparer;
 import dev.huck.raft.core.server.divergence.StateMachineRebuilder;
 import dev.huck.raft.core.server.machine.AppliedWriteContext;
 import dev.huck.raft.core.server.machine.FailedStepCommand;
+import dev.huck.raft.core.server.machine.InternalLogCommands;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.ReplicatedStateListener;
 import dev.huck.raft.core.server.machine.StateMachineFault;
@@ -34,6 +37,7 @@ final class EntryApplier implements EntryExecutor.Listener {
     private final BlockedCommandWaker waker;
     private final StateMachineRebuilder rebuilder;
     private final FailedStepResolver failedSteps;
+    private final StateComparer comparer;
     private final WritesAwaitingReplay awaitingReplay;
     private final NodeMetrics metrics;
     private final ReplicatedStateListener listener;
@@ -44,6 +48,9 @@ final class EntryApplier implements EntryExecutor.Listener {
     /** The operations of this node's clients in the current entry, indexed by ordinal; null if there are none. */
     private @Nullable ClientRequest @Nullable [] localOperations;
 
+    /** The current entry's command to compare the states; null if it has none. */
+    private @Nullable Command compareCommand;
+
     EntryApplier(
             ReplicatedState state,
             AppliedWriteContext context,
@@ -53,6 +60,7 @@ final class EntryApplier implements EntryExecutor.Listener {
             BlockedCommandWaker waker,
             StateMachineRebuilder rebuilder,
             FailedStepResolver failedSteps,
+            StateComparer comparer,
             WriteExecutor writeExecutor,
             WritesAwaitingReplay awaitingReplay,
             NodeMetrics metrics,
@@ -65,6 +73,7 @@ final class EntryApplier implements EntryExecutor.Listener {
         this.waker = waker;
         this.rebuilder = rebuilder;
         this.failedSteps = failedSteps;
+        this.comparer = comparer;
         this.awaitingReplay = awaitingReplay;
         this.metrics = metrics;
         this.listener = listener;
@@ -95,6 +104,7 @@ final class EntryApplier implements EntryExecutor.Listener {
         @Nullable ClientRequest[] local = operations == null ? awaitingReplay.take(entry.index()) : operations;
         localOperations = local;
         completedCommands = 0;
+        compareCommand = null;
         times.pause();
         try {
             if (executor.execute(entry)) {
@@ -134,6 +144,7 @@ final class EntryApplier implements EntryExecutor.Listener {
     @Override
     public void onConfiguration(long index, boolean cancelsBlockedCommands) {
         dispatcher.onConfigurationApplied();
+        comparer.onConfiguration();
         if (cancelsBlockedCommands) {
             blockedClients.releaseForOldMember(index);
         }
@@ -159,6 +170,13 @@ final class EntryApplier implements EntryExecutor.Listener {
     }
 
     @Override
+    public void onCompareCommand(Command command) {
+        if (compareCommand == null || InternalLogCommands.isRegular(compareCommand)) {
+            compareCommand = command;
+        }
+    }
+
+    @Override
     public void onEffectsProcessed() {
         times.pause();
     }
@@ -171,6 +189,7 @@ final class EntryApplier implements EntryExecutor.Listener {
     private void finishEntry(LogEntry entry) {
         if (completedCommands > 0) {
             metrics.add("commands_applied", completedCommands);
+            comparer.onCommandsApplied(compareCommand);
         }
         listener.changed();
         rebuilder.applied(entry.index());

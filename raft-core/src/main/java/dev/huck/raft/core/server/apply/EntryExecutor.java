@@ -35,6 +35,9 @@ final class EntryExecutor {
         /** Called after work that belongs to no client's command. */
         default void onEffectsProcessed() {}
 
+        /** Called for a command at whose entry the replicas compare their states. */
+        default void onCompareCommand(Command command) {}
+
         /** Handles a report or decision about a failed step, and returns false to abandon the entry. */
         default boolean onFailedStepCommand(FailedStepCommand command, LogEntry entry, int ordinal) {
             return true;
@@ -150,6 +153,9 @@ final class EntryExecutor {
                 FailedStepCommand failedStep = FailedStepCommand.decode(command);
                 if (failedStep != null && !listener.onFailedStepCommand(failedStep, entry, ordinal)) {
                     return false;
+                }
+                if (InternalLogCommands.isCompare(command)) {
+                    listener.onCompareCommand(command);
                 }
                 waker.afterInternalCommand(command, context);
                 listener.onEffectsProcessed();

@@ -1,5 +1,7 @@
 package dev.huck.raft.core.server.apply;
 
+import dev.huck.raft.api.Groups;
+import dev.huck.raft.api.NodeProblem;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.engine.Replicator;
@@ -7,15 +9,19 @@ import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.env.BatchingQueue;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.server.acl.AuthenticationUserTable;
 import dev.huck.raft.core.server.blocking.BlockedCommandWaker;
 import dev.huck.raft.core.server.blocking.DeliveryAckSender;
 import dev.huck.raft.core.server.blocking.UndeliveredPopRestorer;
 import dev.huck.raft.core.server.divergence.DivergenceDetector;
+import dev.huck.raft.core.server.divergence.DivergenceStatus;
 import dev.huck.raft.core.server.divergence.FailedStepResolver;
+import dev.huck.raft.core.server.divergence.StateComparer;
 import dev.huck.raft.core.server.divergence.StateMachineRebuilder;
 import dev.huck.raft.core.server.machine.ApplyTimeAclChecker;
+import dev.huck.raft.core.server.machine.ChecksumComputer;
 import dev.huck.raft.core.server.machine.CommittedCommandRunner;
 import dev.huck.raft.core.server.machine.OutOfMemoryWriteGuard;
 import dev.huck.raft.core.server.machine.PendingMessages;
@@ -64,6 +70,7 @@ final class StateMachineComponents {
     final WritesAwaitingReplay awaitingReplay;
     final EntryApplier entries;
     final DivergenceDetector divergenceDetector;
+    final StateComparer comparer;
     final OutOfMemoryWriteGuard heap;
 
     StateMachineComponents(
@@ -122,7 +129,25 @@ final class StateMachineComponents {
                 commands, replyScheduler, reads, dispatcher, times, elementRestorer, deliveryAcks, keyTracker);
         BlockedCommandWaker wakeups =
                 new BlockedCommandWaker(state, writes, dispatcher.blockedClients()::unblock, subscriptions);
-        rebuilder = new StateMachineRebuilder(inbox, state, executor, replicator, listener);
+        ReplicaIdentity replica = env.replica();
+        DivergenceStatus divergence =
+                new DivergenceStatus(self, replica == null ? Groups.DEFAULT : replica.group(), env::nanoTime);
+        shared.host().problems().add(NodeProblem.Kind.DIVERGED, divergence::describe);
+        rebuilder = new StateMachineRebuilder(inbox, state, executor, replicator, listener, divergence);
+        ChecksumComputer checksums = new ChecksumComputer(
+                state,
+                snapshotThread,
+                persistence.snapshots()::isWriting,
+                env::nanoTime,
+                shared.host().checksumCost());
+        comparer = new StateComparer(
+                shared.host(),
+                shared.digestChannel(),
+                inbox,
+                state,
+                checksums,
+                rebuilder,
+                new ComparisonLog(replicator, readBarrier, clients));
         failedSteps = new FailedStepResolver(self, state, executor.policies(), rebuilder, replicator, clients, inbox);
         awaitingReplay = new WritesAwaitingReplay(dispatcher, inbox, timeout);
         entries = new EntryApplier(
@@ -135,6 +160,7 @@ final class StateMachineComponents {
                 wakeups,
                 rebuilder,
                 failedSteps,
+                comparer,
                 executor,
                 awaitingReplay,
                 metrics,
@@ -142,8 +168,11 @@ final class StateMachineComponents {
         health = new StateMachineHealth(env, thread, state, replicator, rebuilder, entries.stuckCommandDetector());
         divergenceDetector =
                 new DivergenceDetector(shared.digestChannel(), inbox, state, env::wallNanos, rebuilder::onDivergence);
-        divergenceDetector.onMatch(() -> metrics.add("digests_matched", 1));
-        if (env.replica() != null) {
+        divergenceDetector.onMatch(member -> {
+            metrics.add("digests_matched", 1);
+            divergence.onEqualResults(member);
+        });
+        if (replica != null) {
             divergenceDetector.slowDownWhenIdle();
         }
         // An engine that neither redirects nor forwards writes proposes them on every node.

@@ -28,6 +28,7 @@ import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.server.acl.AuthenticationUserTable;
 import dev.huck.raft.core.server.acl.Authenticator;
+import dev.huck.raft.core.server.divergence.StateComparer;
 import dev.huck.raft.core.server.machine.CommandPosition;
 import dev.huck.raft.core.server.machine.DiskStateKeeper;
 import dev.huck.raft.core.server.machine.InternalLogCommands;
@@ -141,6 +142,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
             parts.pubSub.subscriptions().applied(logged);
             parts.subscriberReporter.start(logged > 0);
             parts.failedSteps.start(logged);
+            parts.comparer.start(logged);
             parts.startup.beginReplay(logged);
         });
         parts.divergenceDetector.start();
@@ -162,6 +164,16 @@ public final class StateMachineRunner implements ReplicatedMachine {
             @Override
             public void on(DigestMessage.DigestReply answer) {
                 parts.divergenceDetector.onResponse(answer);
+            }
+
+            @Override
+            public void on(DigestMessage.ChecksumRequest request) {
+                parts.comparer.onRequest(request, sender);
+            }
+
+            @Override
+            public void on(DigestMessage.ChecksumReply reply) {
+                parts.comparer.onReply(reply);
             }
         }));
     }
@@ -207,6 +219,10 @@ public final class StateMachineRunner implements ReplicatedMachine {
 
     public StatePersistence persistence() {
         return parts.persistence;
+    }
+
+    public StateComparer comparer() {
+        return parts.comparer;
     }
 
     public ReadBarrier readBarrier() {
@@ -337,7 +353,10 @@ public final class StateMachineRunner implements ReplicatedMachine {
 
     @Override
     public void restore(LogPosition position) {
-        inbox.execute(() -> parts.rebuilder.restore(position));
+        inbox.execute(() -> {
+            parts.comparer.beforeRestore();
+            parts.rebuilder.restore(position);
+        });
     }
 
     @Override
@@ -446,6 +465,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
         clients.refuseNew();
         parts.rebuilder.stop();
         inbox.execute(parts.divergenceDetector::stop);
+        inbox.execute(parts.comparer::stop);
         inbox.execute(parts.awaitingReplay::stop);
         inbox.execute(parts.replyScheduler::stop);
         inbox.execute(clients::stopPreparations);
@@ -565,6 +585,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
         public void replaced() {
             parts.persistence.onStateReplaced();
             parts.divergenceDetector.onStateReplaced();
+            parts.comparer.onStateReplaced();
             parts.failedSteps.onStateReplaced();
             parts.replyScheduler.onStateReplaced();
             parts.keyTracker.onStateReplaced();

@@ -70,7 +70,7 @@ final class HealthCommands {
 
     private static NodeProblem withoutGroups(NodeProblem problem) {
         return switch (problem.kind()) {
-            case SLOW_DISK, SNAPSHOTS, BACKUPS, OTHER ->
+            case DIVERGED, SLOW_DISK, SNAPSHOTS, BACKUPS, OTHER ->
                 new NodeProblem(
                         problem.kind(),
                         problem.node(),

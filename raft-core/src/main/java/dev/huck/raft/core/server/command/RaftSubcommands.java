@@ -48,6 +48,7 @@ final class RaftSubcommands {
         GroupCommands.declare(table);
         HealthCommands.declare(table);
         VersionCommands.declare(table);
+        CompareCommand.declare(table);
     }
 
     private static CommandSpec spec(String subcommand, Arity arity) {

@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,7 @@ public final class DivergenceDetector {
     private final Map<Long, StateDivergence> reportedByPeer = new TreeMap<>();
 
     private @Nullable DivergenceSearch inquiry;
-    private Runnable onMatch = () -> {};
+    private LongConsumer onMatch = peer -> {};
     private long lastRequestId;
     private boolean isStopped;
     private boolean slowsDownWhenIdle;
@@ -143,9 +144,9 @@ public final class DivergenceDetector {
         slowsDownWhenIdle = true;
     }
 
-    /** Sets a task that runs whenever a member's digest equals this node's. Call before starting. */
-    public void onMatch(Runnable task) {
-        onMatch = task;
+    /** Sets the listener that gets a member's store id whenever its digest equals this node's. Call before starting. */
+    public void onMatch(LongConsumer listener) {
+        onMatch = listener;
     }
 
     private void scheduleReport(long delayNanos) {
@@ -211,7 +212,7 @@ public final class DivergenceDetector {
         }
         long peer = report.storeId();
         if (digest.at(report.index()) == report.digest()) {
-            onMatch.run();
+            onMatch.accept(peer);
             reportedByPeer.remove(peer);
         } else if (inquiry == null && !isSettled(reportedByPeer.get(peer))) {
             begin(report.index());
@@ -421,27 +422,7 @@ public final class DivergenceDetector {
         }
     }
 
-    /**
-     * Returns the store id of the only member whose digest differs from the digest shared by more than half of the
-     * voters; otherwise 0. The majority must have at least two members, because a single node proves nothing even if it
-     * is the only voter.
-     */
     private long findOutlier(DivergenceSearch current) {
-        Configuration configuration = state.configuration();
-        long voters = configuration.members().stream()
-                .filter(member -> configuration.isVoter(member.storeId()))
-                .count();
-        for (TreeSet<Long> group : current.groups.values()) {
-            if (group.size() > 1
-                    && 2 * group.stream().filter(configuration::isVoter).count() > voters) {
-                TreeSet<Long> minority = new TreeSet<>();
-                current.groups.values().stream()
-                        .filter(other -> !other.equals(group))
-                        .forEach(minority::addAll);
-                return minority.size() == 1 ? minority.first() : 0;
-            }
-        }
-        CoverageMark.DIVERGENCE_WITHOUT_MAJORITY.reach();
-        return 0;
+        return Outlier.among(current.groups.values(), state.configuration());
     }
 }

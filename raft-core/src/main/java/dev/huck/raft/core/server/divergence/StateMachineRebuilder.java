@@ -27,12 +27,19 @@ public final class StateMachineRebuilder {
     private final WriteExecutor executor;
     private final Replicator replicator;
     private final ReplicatedStateListener listener;
+    private final DivergenceStatus status;
 
     private long backOff = MIN_BACK_OFF_NANOS;
     private boolean rebuildScheduled;
     private long faultIndex;
     /** The index of the divergence that caused the last rebuild; 0 if no divergence has caused a rebuild. */
     private long divergenceIndex;
+    /** The last index at which the state was equal to that of another member; 0 if none is known. */
+    private long equalIndex;
+
+    /** The last index at which checksums differed. Such a difference may have begun right after {@link #equalIndex}. */
+    private long differingChecksumIndex;
+
     /** The next rebuild must start from a snapshot that was taken before this index. */
     private long rebuildBeforeIndex = Long.MAX_VALUE;
     /** The index of the last snapshot that the replicator asked this node to restore. */
@@ -45,7 +52,9 @@ public final class StateMachineRebuilder {
             ReplicatedState state,
             WriteExecutor executor,
             Replicator replicator,
-            ReplicatedStateListener listener) {
+            ReplicatedStateListener listener,
+            DivergenceStatus status) {
+        this.status = status;
         this.inbox = inbox;
         this.state = state;
         this.executor = executor;
@@ -92,7 +101,24 @@ public final class StateMachineRebuilder {
     /** Reports a divergence between this node and other members to the replicator. */
     public void onDivergence(StateDivergence divergence) {
         boolean again = divergenceIndex != 0 && (divergence.index() == divergenceIndex || !divergence.exact());
+        if (divergence.part() != null) {
+            differingChecksumIndex = divergence.index();
+        }
+        status.onDivergence(divergence);
         replicator.diverged(divergence, again);
+    }
+
+    /** Reports that the state was equal to that of other members, so that an earlier rebuild has succeeded. */
+    void onEqualStates(long index) {
+        equalIndex = index;
+        if (index > divergenceIndex) {
+            divergenceIndex = 0;
+        }
+    }
+
+    /** Thread-safe. */
+    public DivergenceStatus status() {
+        return status;
     }
 
     /**
@@ -103,7 +129,8 @@ public final class StateMachineRebuilder {
         if (state.outOfServiceError() != null) {
             return;
         }
-        boolean isUnrecoverable = again || !discardSnapshotsFrom(index, base);
+        long first = again ? 0 : discardSuspectSnapshots(index, base);
+        boolean isUnrecoverable = first == 0;
         state.takeOutOfService("MACHINE this node's state differs from the others' from index " + index + " on"
                 + (isUnrecoverable
                         ? ": it serves nothing until its directory is emptied and it joins again"
@@ -114,8 +141,9 @@ public final class StateMachineRebuilder {
         divergenceIndex = index;
         executor.alwaysBuildReplies();
         faultIndex = index;
-        rebuildBeforeIndex = index;
+        rebuildBeforeIndex = isUnrecoverable ? index : first;
         if (isUnrecoverable) {
+            status.onUnrecoverable();
             CoverageMark.DIVERGED_MACHINE_UNRECOVERABLE.reach();
             LOG.error(
                     "this node's state still differs from the others' at index {} and can't be rebuilt: it continues"
@@ -130,13 +158,23 @@ public final class StateMachineRebuilder {
         }
     }
 
-    private boolean discardSnapshotsFrom(long index, long base) {
+    /**
+     * Discards as many of the snapshots that may include the divergence as the log allows.
+     *
+     * @return the index from which the snapshots were discarded; 0 if the state can't be rebuilt
+     */
+    private long discardSuspectSnapshots(long index, long base) {
+        long earliest = index == differingChecksumIndex ? Math.min(index, equalIndex + 1) : index;
         try {
-            return state.discardSnapshotsFrom(index, base);
+            for (long first = earliest; first <= index; first = state.indexAfterSnapshotFrom(first)) {
+                if (state.discardSnapshotsFrom(first, base)) {
+                    return first;
+                }
+            }
         } catch (IOException e) {
             LOG.error("can't discard the snapshots of the diverged state", e);
-            return false;
         }
+        return 0;
     }
 
     private void scheduleRebuild() {
@@ -167,6 +205,7 @@ public final class StateMachineRebuilder {
     private void restarted() {
         listener.changed();
         rebuildBeforeIndex = Long.MAX_VALUE;
+        status.onStateReplaced();
         listener.replaced();
         LOG.info("the machine was rebuilt up to index {}", state.index());
         replicator.machineRestarted(state.index(), requestedIndex);

@@ -10,10 +10,13 @@ import java.io.OutputStream;
 /** A checkpoint of a store, whose writing another thread can end before it clears or closes the store. Thread-safe. */
 final class CancellableSnapshot implements Snapshot {
     private final Snapshot checkpoint;
+    private final Runnable onCancel;
     private volatile boolean isCancelled;
     private boolean isDiscarded;
 
-    CancellableSnapshot(Snapshot checkpoint) {
+    /** @param onCancel ends a checkpoint that reads the store without writing to the output */
+    CancellableSnapshot(Snapshot checkpoint, Runnable onCancel) {
+        this.onCancel = onCancel;
         this.checkpoint = checkpoint;
     }
 
@@ -45,6 +48,7 @@ final class CancellableSnapshot implements Snapshot {
     @Override
     public void discard() {
         isCancelled = true;
+        onCancel.run();
         synchronized (this) {
             if (!isDiscarded) {
                 isDiscarded = true;

@@ -269,9 +269,14 @@ public final class DiskStateKeeper {
     }
 
     /** Returns a view of a checkpoint that is cancelled before the store is cleared or closed. */
-    synchronized Snapshot track(Snapshot captured) {
+    Snapshot track(Snapshot captured) {
+        return track(captured, () -> {});
+    }
+
+    /** Like {@link #track(Snapshot)}, for a checkpoint that {@code onCancel} ends. */
+    synchronized Snapshot track(Snapshot captured, Runnable onCancel) {
         cancelCheckpoint(); // The previous checkpoint is written, but its thread may not have discarded it yet.
-        CancellableSnapshot tracked = new CancellableSnapshot(captured);
+        CancellableSnapshot tracked = new CancellableSnapshot(captured, onCancel);
         checkpoint = tracked;
         return tracked;
     }

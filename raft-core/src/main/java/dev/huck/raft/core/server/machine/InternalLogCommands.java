@@ -43,6 +43,12 @@ public final class InternalLogCommands {
      */
     public static final Command TICK = Command.of(SessionTag.ENGINE, "tick");
 
+    /** The command at which every replica computes the checksum of its state. It replies with its entry's index. */
+    public static final Command COMPARE = Command.of(SessionTag.ENGINE, "compare", "now");
+
+    /** Like {@link #COMPARE}, but a replica that is catching up may ignore this command. */
+    public static final Command COMPARE_REGULARLY = Command.of(SessionTag.ENGINE, "compare", "regularly");
+
     /** The channel under which a gap is in the log. */
     private static final byte[] GAP_CHANNEL = "__huck__:gap".getBytes(StandardCharsets.US_ASCII);
 
@@ -166,6 +172,16 @@ public final class InternalLogCommands {
         return command.name().equals(SessionTag.ENGINE) && command.count() > 1 && command.is(0, SyncedEntries.USERS);
     }
 
+    /** Whether an internal command is {@link #COMPARE} or {@link #COMPARE_REGULARLY}. */
+    public static boolean isCompare(Command command) {
+        return command.count() == 2 && command.is(0, "compare");
+    }
+
+    /** Whether a command for which {@link #isCompare} holds is {@link #COMPARE_REGULARLY}. */
+    public static boolean isRegular(Command compare) {
+        return compare.is(1, "regularly");
+    }
+
     /** Whether an internal command is {@link #TICK}. */
     public static boolean isTick(Command command) {
         return command.count() == 1 && command.is(0, "tick");
@@ -216,6 +232,8 @@ public final class InternalLogCommands {
             } else if (SchemaAnnouncement.isAnnouncement(command)) {
                 state.clients().schemas().apply(SchemaAnnouncement.decode(command));
                 reply.ok();
+            } else if (isCompare(command)) {
+                reply.integer(context.index());
             } else if (FailedStepCommand.decode(command) != null) {
                 reply.ok(); // The command changes no state; the applier passes it on.
             } else {

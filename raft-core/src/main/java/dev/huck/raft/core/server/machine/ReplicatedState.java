@@ -362,6 +362,15 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
         return true;
     }
 
+    /** Returns the index after the oldest snapshot that includes the given entry; {@link Long#MAX_VALUE} if none does. */
+    public long indexAfterSnapshotFrom(long entry) {
+        return snapshots.all().stream()
+                .mapToLong(info -> info.position().index() + 1)
+                .filter(after -> after > entry)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
     /**
      * Like {@link #discardSnapshotsFrom}, where the start of the log is unknown. A state on disk has no earlier copy,
      * so it is given up only if the log surely allows the rebuild.

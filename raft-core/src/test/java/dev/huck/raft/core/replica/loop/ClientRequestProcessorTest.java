@@ -16,6 +16,7 @@ import dev.huck.raft.core.model.cluster.HardState;
 import dev.huck.raft.core.model.cluster.RejectionReason;
 import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.env.ClusterClock;
+import dev.huck.raft.core.platform.jvm.ChecksumCost;
 import dev.huck.raft.core.platform.jvm.ProblemSources;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.testing.CommandProcessingFixture;
@@ -59,6 +60,7 @@ final class ClientRequestProcessorTest {
                         null,
                         null,
                         new ProblemSources(),
+                        new ChecksumCost(),
                         new ClusterClock(shell.environment),
                         null),
                 raft,

@@ -126,7 +126,9 @@ class PeerCodecTest {
             byte[] frame = PeerCodec.encode(SamplePeerMessages.envelope(message));
             boolean five = message instanceof ConfirmJoin question
                     && !question.program().isEmpty();
-            int version = five ? 5 : message instanceof TransportMessage ? 4 : three ? 3 : two ? 2 : 1;
+            boolean six =
+                    message instanceof DigestMessage.ChecksumRequest || message instanceof DigestMessage.ChecksumReply;
+            int version = six ? 6 : five ? 5 : message instanceof TransportMessage ? 4 : three ? 3 : two ? 2 : 1;
             assertEquals(version, frame[1], message.toString());
             if (version > 1) {
                 assertEquals(

@@ -8,6 +8,7 @@ import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.message.BootstrapAnnouncement;
 import dev.huck.raft.core.model.message.DigestMessage;
+import dev.huck.raft.core.model.message.DigestMessage.ChecksumReply.Progress;
 import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.model.message.JoinMessage.ConfirmJoin;
 import dev.huck.raft.core.model.message.JoinMessage.JoinInvitation;
@@ -131,6 +132,9 @@ final class SamplePeerMessages {
                 new DigestMessage.DigestReport(-77, 5, -6, 7),
                 new TransportMessage.TransportRequest(4, Command.of("client", "list")),
                 new TransportMessage.TransportReply(4, "id=7\n"),
+                new DigestMessage.ChecksumRequest(5),
+                new DigestMessage.ChecksumReply(-77, 5, Progress.BEHIND),
+                new DigestMessage.ChecksumReply(-77, 5, Progress.DONE, -6, Map.of("größe", -1L)),
                 new DigestMessage.DigestRequest(4, 5),
                 new DigestMessage.DigestReply(4, -77, 5, 3, 9, -6));
     }

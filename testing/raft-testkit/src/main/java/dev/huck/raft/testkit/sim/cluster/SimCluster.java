@@ -209,6 +209,10 @@ public final class SimCluster {
         memory.checkAllReleased(hosts);
     }
 
+    boolean comparesOften() {
+        return setup.comparesOften();
+    }
+
     /** Returns the injector of state machine corruption. */
     public StateMachineCorruptionFault corruption() {
         return corruption;

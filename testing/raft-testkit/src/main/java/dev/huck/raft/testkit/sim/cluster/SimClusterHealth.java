@@ -3,6 +3,7 @@ package dev.huck.raft.testkit.sim.cluster;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.message.DigestMessage;
 import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimProcess;
@@ -131,7 +132,11 @@ public final class SimClusterHealth {
         SimProcess process = host.process();
         return process != null
                 && cluster.application().isUpToDate(process)
-                && !corruption.mustBeDetected(host, isDivergenceDetectable(host, configuration));
+                && !(isDivergenceDetectable(host, configuration)
+                        && corruption.mustBeDetected(
+                                host,
+                                cluster.comparesOften()
+                                        && configuration.protocol() >= DigestMessage.CHECKSUM_PROTOCOL));
     }
 
     /**

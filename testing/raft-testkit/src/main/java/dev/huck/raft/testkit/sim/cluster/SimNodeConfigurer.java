@@ -29,6 +29,7 @@ final class SimNodeConfigurer {
     private final boolean mixed;
 
     private final boolean compresses;
+    private final Duration compareInterval;
     /** The number of the only host whose stack overflows; -1 until the first overflow. */
     private int overflowingHost = -1;
 
@@ -45,6 +46,13 @@ final class SimNodeConfigurer {
         this.builds = world.random("builds");
         this.mixed = versions.chance(0.4) && !profile.hasGroups;
         this.compresses = world.random("compression").chance(0.3);
+        SimRandom comparisons = world.random("comparisons");
+        this.compareInterval = Duration.ofSeconds(comparisons.chance(0.5) ? 1 : comparisons.chance(0.5) ? 60 : 0);
+    }
+
+    /** Whether the replicas compare their states so often that they must find a corruption within the run. */
+    boolean comparesOften() {
+        return compareInterval.toSeconds() == 1;
     }
 
     /** Chooses the initial protocol and state machine versions of a new host. */
@@ -99,6 +107,7 @@ final class SimNodeConfigurer {
                 .consistency(profile.consistency)
                 .durability(durability(host))
                 .compression(compresses)
+                .compareInterval(compareInterval)
                 .followerReads(profile.followerReads)
                 .forward(profile.forward)
                 .snapshotsFromMembers(profile.snapshotsFromMembers)

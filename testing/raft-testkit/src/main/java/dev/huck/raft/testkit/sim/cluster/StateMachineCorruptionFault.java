@@ -15,17 +15,17 @@ import org.jspecify.annotations.Nullable;
  * Corrupts the memory of one state machine once in a run, and checks that the nodes report the divergence correctly.
  *
  * <ul>
- *   <li>Only the node with the corrupted state machine is blamed, and no divergence is reported while all results are
- *       equal.
- *   <li>A report that claims to be exact names the first entry with a different result; other reports name no earlier
- *       entry.
+ *   <li>Only the node with the corrupted state machine is blamed, and no divergence is reported before the corruption.
+ *   <li>A report that claims to be exact names the first entry with a different result; other reports name no entry
+ *       before the corruption.
  *   <li>Once the corrupted node has learned that it has diverged, its state machine returns no more wrong results, at
  *       any consistency level, except in the batch in which it learns this. Earlier replies are not retracted.
  *   <li>In a healed cluster in which a majority of voters is correct, a state machine that returned a different result
- *       is detected; the node is then rebuilt, or wiped and readmitted.
+ *       is detected, and so is one with a different state if the replicas compare their states; the node is then
+ *       rebuilt, or wiped and readmitted.
  * </ul>
  *
- * <p>A corruption that has not changed the result of any write need not be detected. If other nodes received the
+ * <p>If other nodes received the
  * corrupted state in a snapshot before its detection, three nodes could not tell which state is right, so the simulator
  * drops such snapshots.
  */
@@ -43,6 +43,7 @@ public final class StateMachineCorruptionFault {
     private BitFlipTarget armed = BitFlipTarget.NONE;
     private long armedUntil;
     private boolean isCorrupted;
+    private long corruptedIndex;
     private boolean isSnapshotWithheld;
     /** The index of the first entry with a wrong result; 0 for none. */
     private long first;
@@ -77,6 +78,7 @@ public final class StateMachineCorruptionFault {
             return BitFlipTarget.NONE;
         }
         isCorrupted = true;
+        corruptedIndex = position >> 16;
         world.trace(process.host().number(), "has a bit flipped at index " + (position >> 16) + ": " + armed);
         return armed;
     }
@@ -129,11 +131,11 @@ public final class StateMachineCorruptionFault {
             world.trace(host.number(), "finds " + diverged);
         }
         SimHost wrong = victim;
-        if (wrong == null || first == 0) {
-            world.violated("divergence", what + ", and no state machine has returned a different result");
+        if (wrong == null || !isCorrupted) {
+            world.violated("divergence", what + ", and no state machine was corrupted");
         } else if (diverged.alone().isPresent() && !isBlamed(wrong, diverged)) {
             world.violated("divergence", what + ", and n" + (wrong.number() + 1) + " is wrong");
-        } else if (diverged.exact() ? diverged.index() != first : diverged.index() < first) {
+        } else if (diverged.exact() ? diverged.index() != first : diverged.index() < corruptedIndex) {
             world.violated("divergence", what + ", and " + first + " is the first that differs");
         }
     }
@@ -147,7 +149,7 @@ public final class StateMachineCorruptionFault {
         boolean isTouched = process != null
                 && process.isAlive()
                 && process.machineAs(RegisterMachine.class)
-                        .filter(RegisterMachine::isCorrupted)
+                        .filter(machine -> machine.isCorrupted() || isFound(machine))
                         .isPresent();
         return isTouched
                 || host.stateFolder().contains(RegisterMachine.CORRUPTED_MARKER)
@@ -163,22 +165,28 @@ public final class StateMachineCorruptionFault {
         return victim != null && (affects(victim) || isArmed());
     }
 
+    /** A later write may have overwritten the corrupted value, but the node still distrusts its state. */
+    private boolean isFound(RegisterMachine machine) {
+        return machine == found && foundAt > 0;
+    }
+
     private boolean isArmed() {
         return !isCorrupted && armed != BitFlipTarget.NONE && world.now() <= armedUntil;
     }
 
     /**
-     * Whether a host's state machine has returned a wrong result that the other nodes must detect.
+     * Whether a host's state machine has a corruption that the other nodes must detect.
      *
-     * @param isDetectable whether a majority of the voters is correct
+     * @param areStatesCompared false if only wrong results show the corruption
      */
-    boolean mustBeDetected(SimHost host, boolean isDetectable) {
+    boolean mustBeDetected(SimHost host, boolean areStatesCompared) {
         SimProcess process = host.process();
-        return isDetectable
-                && host == victim
+        return host == victim
                 && process != null
                 && process.machineAs(RegisterMachine.class)
-                        .filter(RegisterMachine::hasReturnedWrongResult)
+                        .filter(machine -> machine.hasReturnedWrongResult()
+                                || isFound(machine)
+                                || (areStatesCompared && machine.isCorrupted()))
                         .isPresent();
     }
 

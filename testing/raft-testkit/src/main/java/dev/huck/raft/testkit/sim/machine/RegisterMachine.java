@@ -5,6 +5,7 @@ import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * A state machine of a few integer registers and a hash of all applied commands. A reply contains its log position and
@@ -229,6 +231,19 @@ public final class RegisterMachine implements Machine {
 
     private static int key(Command command) {
         return (int) command.integer(0);
+    }
+
+    @Override
+    public Optional<ComparableState> comparableState() {
+        long[] captured = values.clone();
+        long capturedHash = hash;
+        ComparableState state = checksum -> {
+            checksum.part("hash").add(capturedHash);
+            for (int key = 0; key < KEYS; key++) {
+                checksum.part("values").add(SimRandom.mix(key) ^ captured[key]);
+            }
+        };
+        return Optional.of(applied % 4 == 0 ? ComparableState.blocking(state) : state);
     }
 
     @Override

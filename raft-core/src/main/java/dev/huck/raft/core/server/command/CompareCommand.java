@@ -1,0 +1,132 @@
+package dev.huck.raft.core.server.command;
+
+import dev.huck.raft.api.Arity;
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandRegistry;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.GroupInfo;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.Result;
+import dev.huck.raft.core.server.acl.AclUser;
+import dev.huck.raft.core.server.connection.GroupChannel;
+import dev.huck.raft.core.server.connection.GroupContext;
+import dev.huck.raft.core.server.connection.LocalClient;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** {@code RAFT COMPARE}: has the replicas of each group compare their states, one group after the other. */
+final class CompareCommand {
+    private static final int MAX_NAMED_FAILURES = 10;
+
+    private final GroupChannel client;
+    private final Queue<String> remaining;
+    private final List<String> failures = new ArrayList<>();
+    private final CompletableFuture<Consumer<Reply>> done = new CompletableFuture<>();
+
+    private CompareCommand(GroupChannel client, List<String> groups) {
+        this.client = client;
+        this.remaining = new ArrayDeque<>(groups);
+    }
+
+    static void declare(CommandRegistry.Builder<BuiltInCommandHandler> table) {
+        table.add(
+                CommandSpec.of("raft|compare", Arity.atLeast(1), "admin")
+                        .help(
+                                "Returns OK if all replicas of these groups, by default of the selected group or else of all"
+                                        + " groups, have equal states; else an error that says where they differ.",
+                                "[group ...]"),
+                (client, command) -> {
+                    AclUser user = client.caller().userWithGroupRules();
+                    client.answerLater(() -> start(client, command, user), command);
+                });
+    }
+
+    /** @param user null if no group rule restricts the user */
+    private static CompletionStage<Consumer<Reply>> start(
+            GroupChannel client, Command command, @Nullable AclUser user) {
+        GroupContext context = client.context().group();
+        List<String> groups = IntStream.range(1, command.count())
+                .mapToObj(command::string)
+                .distinct()
+                .toList();
+        for (String group : groups) {
+            if (user != null && !user.mayUseGroup(group)) {
+                return CompletableFuture.completedFuture(
+                        reply -> reply.error("NOPERM this user may not use the group '" + group + "'"));
+            }
+        }
+        if (groups.isEmpty()) {
+            boolean hasFurtherGroups =
+                    !client.runner().directory().get().groups().isEmpty();
+            groups = hasFurtherGroups
+                    ? new VisibleGroups(context.groups(), user)
+                            .list().stream()
+                                    .filter(group -> group.state() != GroupInfo.State.CREATING)
+                                    .map(GroupInfo::name)
+                                    .toList()
+                    : List.of(context.name());
+        }
+        CompareCommand run = new CompareCommand(client, groups);
+        run.next();
+        return run.done;
+    }
+
+    /** State machine thread only. */
+    private void next() {
+        String group = remaining.poll();
+        if (group == null) {
+            done.complete(failures.isEmpty() ? Reply::ok : reply -> reply.error(error()));
+            return;
+        }
+        var unused = compare(group)
+                .whenComplete((equal, failure) -> client.runner().execute(() -> {
+                    if (failure != null) {
+                        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+                        failures.add(describe(group, String.valueOf(cause == null ? failure : cause.getMessage())));
+                    }
+                    next();
+                }));
+    }
+
+    /** The group may have no replica on this node, so it is asked as a client would. */
+    private CompletionStage<Void> compare(String group) {
+        GroupContext context = client.context().group();
+        if (group.equals(context.name())) {
+            return client.runner().comparer().compare();
+        }
+        try {
+            Client other = LocalClient.withoutAudit(context.groups().client(group));
+            return other.send("raft", "compare", group).thenAccept(result -> {
+                other.close();
+                if (result instanceof Result.Error error) {
+                    throw new CommandException(error.message());
+                }
+            });
+        } catch (CommandException | HuckException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private static String describe(String group, String error) {
+        String prefix = "group " + group + ": ";
+        String reason = error.startsWith("ERR ") ? error.substring("ERR ".length()) : error;
+        return reason.startsWith(prefix) ? reason : prefix + reason;
+    }
+
+    private String error() {
+        int unnamed = failures.size() - MAX_NAMED_FAILURES;
+        return "ERR " + String.join("; ", unnamed > 0 ? failures.subList(0, MAX_NAMED_FAILURES) : failures)
+                + (unnamed > 0 ? "; and " + unnamed + " more groups" : "");
+    }
+}
