@@ -56,6 +56,11 @@ final class JsonMachine implements Machine {
     }
 
     @Override
+    public boolean isReplayVerified() {
+        return true;
+    }
+
+    @Override
     public long nextTick() {
         return ticks.next().getAsLong();
     }

@@ -143,6 +143,11 @@ abstract class ServiceMachine implements Machine, SchemaAware, DroppedTickHandle
     }
 
     @Override
+    public final boolean isReplayVerified() {
+        return true;
+    }
+
+    @Override
     public final long nextTick() {
         return timers.nextTick();
     }

@@ -15,6 +15,7 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -31,13 +32,19 @@ final class ServiceTimers {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServiceTimers.class);
     private static final Instant END_OF_TIME = Instant.EPOCH.plusNanos(Long.MAX_VALUE);
-    private static final Reply NO_REPLY = (Reply) Proxy.newProxyInstance(
-            Reply.class.getClassLoader(), new Class<?>[] {Reply.class}, (proxy, method, arguments) -> null);
 
     private final ServiceInterface service;
     private final List<TimerOutcomes.Outcome> outcomes = new ArrayList<>();
     private final Map<JavaType, StatePath> hashedPaths = new HashMap<>();
     private TimerQueue queue = new TimerQueue();
+    /** The hash of the current timer's result. Nodes record it, so it must be the same in every build. */
+    private int resultHash;
+
+    private final Reply hashingReply = (Reply) Proxy.newProxyInstance(
+            Reply.class.getClassLoader(), new Class<?>[] {Reply.class}, (proxy, method, arguments) -> {
+                resultHash = Arrays.deepHashCode(arguments);
+                return null;
+            });
 
     ServiceTimers(ServiceInterface service) {
         this.service = service;
@@ -131,7 +138,8 @@ final class ServiceTimers {
                 return;
             }
             queue.remove(timer.id());
-            outcomes.add(new TimerOutcomes.Outcome(timer.command(), run(timer, context, methods)));
+            String error = run(timer, context, methods);
+            outcomes.add(new TimerOutcomes.Outcome(timer.command(), error, error == null ? resultHash : 0));
         }
     }
 
@@ -143,9 +151,9 @@ final class ServiceTimers {
     }
 
     /** Returns the call's error; null if it has none. */
-    private static @Nullable String run(Timer timer, WriteContext context, WriteHandler methods) throws IOException {
+    private @Nullable String run(Timer timer, WriteContext context, WriteHandler methods) throws IOException {
         try {
-            methods.run(context, timer.command(), NO_REPLY);
+            methods.run(context, timer.command(), hashingReply);
             return null;
         } catch (UncheckedIOException e) {
             throw e; // This node has failed. It rebuilds its state, which then has the timer again.

@@ -16,8 +16,20 @@ public interface TimerOutcomes {
      *
      * @param command the command
      * @param error why the command has failed; null if it has not
+     * @param resultHash a hash of the command's result that is the same in every JVM, for a
+     *     {@linkplain Machine#isReplayVerified verified replay}
      */
-    record Outcome(Command command, @Nullable String error) {}
+    record Outcome(Command command, @Nullable String error, long resultHash) {
+        /**
+         * Creates an outcome without a result.
+         *
+         * @param command the command
+         * @param error why the command has failed; null if it has not
+         */
+        public Outcome(Command command, @Nullable String error) {
+            this(command, error, 0);
+        }
+    }
 
     /**
      * Called after each tick, on the same thread.

@@ -68,10 +68,10 @@ final class OnDemandSnapshots {
         return Math.max(usual, MAX_LOG_PER_SNAPSHOT * snapshotBytes);
     }
 
-    /** Whether a follower is joining, and must not replay earlier entries; see {@link ReplicatedMachine#hasSchema}. */
+    /** Whether a follower is joining, and must not replay earlier entries; see {@link ReplicatedMachine#needsSnapshotToJoin}. */
     boolean needsFreshSnapshot(FollowerInfo follower) {
         Configuration configuration = agreed.configuration();
-        return machine.hasSchema()
+        return machine.needsSnapshotToJoin()
                 && !configuration.members().isEmpty()
                 && configuration.member(RatisMemberId.of(follower.getId()).store()) == null;
     }

@@ -47,8 +47,9 @@ final class RatisNode extends AbstractNode {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
     private static final long DRAIN_POLL_NANOS = 10_000_000L;
     private static final Duration CLIENT_MOVE_TIMEOUT = Duration.ofSeconds(2);
+    private static final long CLOSE_TIMEOUT_SECONDS = 10;
     /** Longer than the host of the groups waits for a replica. */
-    private static final long GROUP_STOP_TIMEOUT_SECONDS = 20;
+    private static final long GROUP_STOP_TIMEOUT_SECONDS = ReplicatedMachine.SAVE_AT_CLOSE_SECONDS + 5;
 
     private final Options options;
     private final GroupIdentity identity;
@@ -360,6 +361,7 @@ final class RatisNode extends AbstractNode {
                 if (problem == null) {
                     await(groupsStopped, GROUP_STOP_TIMEOUT_SECONDS);
                     handOverAndDrain();
+                    machine.saveWhenClosed(Long.MAX_VALUE); // Ratis purges the log up to the newest snapshot.
                 }
             } finally {
                 replication.stop();
@@ -410,7 +412,10 @@ final class RatisNode extends AbstractNode {
         CompletableFuture<Void> ended = new CompletableFuture<>();
         machine.close(() -> ended.complete(null));
         if (!clients.isStarting()) {
-            await(ended, 10);
+            await(ended.copy(), CLOSE_TIMEOUT_SECONDS);
+            if (machine.isSavingAtClose()) {
+                await(ended, ReplicatedMachine.SAVE_AT_CLOSE_SECONDS - CLOSE_TIMEOUT_SECONDS);
+            }
         }
         machine.releaseResources();
     }

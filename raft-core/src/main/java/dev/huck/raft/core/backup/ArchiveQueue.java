@@ -62,9 +62,22 @@ final class ArchiveQueue {
 
     /** Adds outcomes, unless many are waiting: a restore does not check the entries whose outcomes are missing. */
     synchronized void addOutcomes(List<OutcomeRecord> records) {
-        if (outcomeBytes < maxBytes / 16) {
-            outcomes.addAll(records);
-            records.forEach(record -> outcomeBytes += record.encodedLength() + (long) ENTRY_OVERHEAD_BYTES);
+        for (OutcomeRecord record : records) {
+            if (outcomeBytes < maxBytes / 16 || record.equals(OutcomeRecord.DISCARD_ALL)) {
+                addOutcome(record);
+            }
+        }
+    }
+
+    private void addOutcome(OutcomeRecord record) {
+        OutcomeRecord previous = outcomes.isEmpty() ? null : outcomes.get(outcomes.size() - 1);
+        OutcomeRecord joined = previous == null ? null : previous.joinedWith(record);
+        if (previous == null || joined == null) {
+            outcomes.add(record);
+            outcomeBytes += record.encodedLength() + (long) ENTRY_OVERHEAD_BYTES;
+        } else {
+            outcomes.set(outcomes.size() - 1, joined);
+            outcomeBytes += joined.encodedLength() - previous.encodedLength();
         }
     }
 

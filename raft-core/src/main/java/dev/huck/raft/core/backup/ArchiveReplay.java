@@ -146,8 +146,13 @@ final class ArchiveReplay {
         if (lastIndex > base.index()) {
             reportedAt = System.nanoTime();
             readDecisions(replayer, base.index());
-            replayer.expect(ArchivedOutcomes.read(archive, base.index() + 1));
-            ArchiveRun run = ArchiveRun.read(archive, base.index() + 1, entry -> replay(entry, replayer, state));
+            long lastComplete = lastCommands == Integer.MAX_VALUE ? lastIndex : lastIndex - 1;
+            ArchivedOutcomes outcomes = new ArchivedOutcomes(archive, base.index() + 1, lastComplete);
+            replayer.expect(outcomes.byNode());
+            ArchiveRun run = ArchiveRun.read(archive, base.index() + 1, entry -> {
+                outcomes.advanceTo(entry.index());
+                return replay(entry, replayer, state);
+            });
             if (run.next() <= lastIndex) {
                 throw new IOException("the archive has changed during the restore: " + run.describeBreak());
             }

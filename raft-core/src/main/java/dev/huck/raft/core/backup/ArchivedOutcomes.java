@@ -9,9 +9,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.TreeMap;
 
 /**
@@ -19,7 +20,7 @@ import java.util.TreeMap;
  * instead of {@code .log}. A restore needs no such file, but checks its replay against those that exist.
  */
 final class ArchivedOutcomes {
-    private ArchivedOutcomes() {}
+    private final Map<Long, NodeFiles> byWriter = new TreeMap<>();
 
     static Path fileOf(ArchiveSegment segment) {
         String name = String.valueOf(segment.file().getFileName());
@@ -29,15 +30,7 @@ final class ArchivedOutcomes {
     /** Appends records to the file of a segment. */
     static void append(ArchiveSegment segment, List<OutcomeRecord> records) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        OutcomeRecord pending = records.get(0);
-        for (OutcomeRecord next : records.subList(1, records.size())) {
-            OutcomeRecord joined = pending.joinedWith(next);
-            if (joined == null) {
-                bytes.write(pending.encode());
-            }
-            pending = joined == null ? next : joined;
-        }
-        bytes.write(pending.encode());
+        records.forEach(record -> bytes.writeBytes(record.encode()));
         Path file = fileOf(segment);
         try (FileChannel channel =
                 Files.exists(file) ? FileChannel.open(file, StandardOpenOption.APPEND) : ArchiveFiles.create(file)) {
@@ -47,17 +40,46 @@ final class ArchivedOutcomes {
         }
     }
 
-    /** Reads each node's records of the entries from an index on. */
-    static List<RecordedOutcomes> read(ArchiveFolder archive, long from) throws IOException {
+    /**
+     * Finds each node's records of the entries in a range.
+     *
+     * @param lastComplete the last entry that will be replayed completely
+     */
+    ArchivedOutcomes(ArchiveFolder archive, long from, long lastComplete) {
         Map<Long, ArchiveSegment> starts = archive.lastSegmentsFrom(from);
-        Map<Long, RecordedOutcomes> byWriter = new TreeMap<>();
         for (ArchiveSegment segment : archive.segments()) {
             boolean isNeeded = segment.first() > from || segment.equals(starts.get(segment.writer()));
             if (isNeeded && Files.exists(fileOf(segment))) {
-                byWriter.computeIfAbsent(segment.writer(), writer -> new RecordedOutcomes())
-                        .addAll(Files.readAllBytes(fileOf(segment)));
+                byWriter.computeIfAbsent(segment.writer(), writer -> new NodeFiles(new RecordedOutcomes(lastComplete)))
+                        .unread
+                        .add(fileOf(segment));
             }
         }
-        return new ArrayList<>(byWriter.values());
+    }
+
+    /** Returns each node's records, which {@link #advanceTo} fills. */
+    List<RecordedOutcomes> byNode() {
+        return byWriter.values().stream().map(node -> node.outcomes).toList();
+    }
+
+    /** Reads the records of an entry and one further file, because the results of a whole archive may not fit into the heap. */
+    void advanceTo(long index) throws IOException {
+        for (NodeFiles node : byWriter.values()) {
+            while (node.lastIndexBeforeNewestFile < index && !node.unread.isEmpty()) {
+                node.outcomes.forgetBefore(index);
+                node.lastIndexBeforeNewestFile = node.outcomes.lastIndex();
+                node.outcomes.addAll(Files.readAllBytes(node.unread.remove()));
+            }
+        }
+    }
+
+    private static final class NodeFiles {
+        final RecordedOutcomes outcomes;
+        final Queue<Path> unread = new ArrayDeque<>();
+        long lastIndexBeforeNewestFile;
+
+        NodeFiles(RecordedOutcomes outcomes) {
+            this.outcomes = outcomes;
+        }
     }
 }

@@ -266,6 +266,11 @@ final class ApplyScheduler {
         compact(raft.log.compactable(Math.min(fallback.index(), lastUnneeded()), raft.limits.logTailBytes()));
     }
 
+    void compactToFallback(LogPosition secondNewest) {
+        fallback = secondNewest;
+        compact(raft.log.compactable(fallback.index(), raft.limits.logTailBytes()));
+    }
+
     /** Compacts without keeping the log's tail. A machine that is being rebuilt may need any snapshot and its log. */
     void compactTail(boolean keepsFallback) {
         if (!suspect) {

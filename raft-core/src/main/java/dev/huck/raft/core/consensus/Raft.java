@@ -123,6 +123,11 @@ public final class Raft {
         snapshotsForNewMembers = value;
     }
 
+    /** Compacts the log that the second-newest snapshot covers, except for its tail. Call before the first event. */
+    public void compactToFallback(LogPosition fallback) {
+        applyScheduler.compactToFallback(fallback);
+    }
+
     /**
      * Makes heartbeats due at multiples of their interval, so that all groups that a node leads send theirs together. Call
      * before the first step.

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 public interface ReplicatedMachine {
+    /** How long a clean stop waits for its snapshot. Supervisors commonly kill a process after a minute. */
+    long SAVE_AT_CLOSE_SECONDS = 40;
 
     /**
      * Starts the state machine thread, which may call the replicator from this point on.
@@ -165,10 +167,27 @@ public interface ReplicatedMachine {
     VersionRange versions();
 
     /**
-     * Whether the state machine has a schema, as a typed service does. A new member then starts from a fresh snapshot,
+     * Whether the state machine has a schema, or its replay is verified. A new member then starts from a fresh snapshot,
      * because it has no record of the outcomes against which it could check a replay.
      */
-    default boolean hasSchema() {
+    default boolean needsSnapshotToJoin() {
+        return false;
+    }
+
+    /** See {@link dev.huck.raft.api.Machine#isReplayVerified}. Thread-safe. */
+    default boolean isReplayVerified() {
+        return false;
+    }
+
+    /**
+     * Makes {@link #close} save the state if the replay is verified, because the node is stopping cleanly. Thread-safe.
+     *
+     * @param logBase the index after which the log starts; the oldest snapshot that the log continues is kept
+     */
+    default void saveWhenClosed(long logBase) {}
+
+    /** Whether {@link #close} is saving the state, for which an engine waits {@link #SAVE_AT_CLOSE_SECONDS}. Thread-safe. */
+    default boolean isSavingAtClose() {
         return false;
     }
 

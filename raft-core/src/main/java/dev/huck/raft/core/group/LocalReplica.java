@@ -85,6 +85,10 @@ final class LocalReplica {
                 || (opened != null && !opened.replica().runner().persistence().isLogChecked());
     }
 
+    boolean isSavingAtClose() {
+        return opened != null && opened.replica().runner().isSavingAtClose();
+    }
+
     boolean hasClients() {
         return endpoint != null && endpoint.hasConnections();
     }

@@ -3,6 +3,7 @@ package dev.huck.raft.core.group;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.group.placement.BackgroundStep;
 import dev.huck.raft.core.group.placement.DirectoryClient;
 import dev.huck.raft.core.group.placement.LeaderPriorityAgent;
@@ -333,7 +334,9 @@ final class ReplicaSupervisor {
                 replica.stop(isGraceful);
             }
         }
-        if (replicas.values().stream().allMatch(LocalReplica::isClosed) || waited > STOP_TIMEOUT_NANOS) {
+        boolean isSaving = waited < TimeUnit.SECONDS.toNanos(ReplicatedMachine.SAVE_AT_CLOSE_SECONDS)
+                && replicas.values().stream().anyMatch(LocalReplica::isSavingAtClose);
+        if (replicas.values().stream().allMatch(LocalReplica::isClosed) || (waited > STOP_TIMEOUT_NANOS && !isSaving)) {
             stopped.complete(null);
         }
     }

@@ -33,6 +33,7 @@ import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.jvm.ProblemSources;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.jvm.StartupReplay;
+import dev.huck.raft.core.platform.jvm.TimeBudget;
 import dev.huck.raft.core.platform.jvm.VersionHold;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
@@ -159,6 +160,7 @@ public final class CommandProcessingFixture {
                 new DiskBudget(env, options, manualThread).newReplica(),
                 new StartupReplay(),
                 new VersionHold(options),
+                new TimeBudget(env::nanoTime),
                 new ProblemSources(),
                 new ChecksumCost(),
                 new ClusterClock(env),

@@ -13,20 +13,56 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecordedOutcomes {
     private final NavigableMap<Long, OutcomeRecord> byFirstIndex = new TreeMap<>();
+    private final long maxStateIndex;
+    /** The newest record with the state's checksum. An older checksum says less, so it is not kept. */
+    private @Nullable OutcomeRecord withState;
+
+    public RecordedOutcomes() {
+        this(Long.MAX_VALUE);
+    }
+
+    /** @param maxStateIndex the last entry that will be replayed completely; later checksums are ignored */
+    public RecordedOutcomes(long maxStateIndex) {
+        this.maxStateIndex = maxStateIndex;
+    }
 
     /** Adds the records of a file up to the first damaged one, and returns the length of the intact part. */
     public int addAll(byte[] file) {
         ByteBuffer in = ByteBuffer.wrap(file);
         for (OutcomeRecord each = OutcomeRecord.decode(in); each != null; each = OutcomeRecord.decode(in)) {
-            discardFrom(each.first());
-            byFirstIndex.put(each.first(), each);
+            add(each);
         }
         return in.position();
+    }
+
+    private void add(OutcomeRecord record) {
+        discardFrom(record.first());
+        if (record.state().length > 0 && record.last() <= maxStateIndex) {
+            withState = record;
+        }
+        if (record.first() <= record.last()) {
+            // Fewer and longer records take less memory.
+            Map.Entry<Long, OutcomeRecord> previous = byFirstIndex.lastEntry();
+            OutcomeRecord joined = previous == null ? null : previous.getValue().joinedWith(record);
+            OutcomeRecord added = (joined == null ? record : joined).withoutState();
+            byFirstIndex.put(added.first(), added);
+        }
+    }
+
+    /** Frees the records that end before an index. */
+    public void forgetBefore(long index) {
+        Long first = byFirstIndex.floorKey(index);
+        if (first != null) {
+            byFirstIndex.headMap(first, false).clear();
+        }
     }
 
     /** Forgets the outcomes of the entries from an index on. */
     public void discardFrom(long index) {
         byFirstIndex.tailMap(index, true).clear();
+        if (stateIndex() >= index) {
+            withState = null;
+        }
         Map.Entry<Long, OutcomeRecord> last = byFirstIndex.lastEntry();
         if (last != null) {
             byFirstIndex.put(last.getKey(), last.getValue().before(index));
@@ -35,11 +71,28 @@ public final class RecordedOutcomes {
 
     /** Returns the last index with a recorded outcome; 0 if there is none. */
     public long lastIndex() {
-        return byFirstIndex.isEmpty() ? 0 : byFirstIndex.lastEntry().getValue().last();
+        return Math.max(
+                stateIndex(),
+                byFirstIndex.isEmpty() ? 0 : byFirstIndex.lastEntry().getValue().last());
+    }
+
+    /** Returns the index of the newest checksum; 0 if there is none. */
+    public long stateIndex() {
+        return withState == null ? 0 : withState.last();
+    }
+
+    /** Returns the {@linkplain OutcomeRecord#state checksum} at {@link #stateIndex}. */
+    public long[] state() {
+        return withState == null ? new long[0] : withState.state();
     }
 
     /** Returns the record of an entry, or null. A record of another entry with this index ends the records. */
     public @Nullable OutcomeRecord find(LogEntry entry) {
+        if (withState != null
+                && ((entry.index() < withState.last() && entry.term() > withState.term())
+                        || (entry.index() == withState.last() && !withState.isOfSameHistory(entry)))) {
+            withState = null;
+        }
         Map.Entry<Long, OutcomeRecord> floor = byFirstIndex.floorEntry(entry.index());
         if (floor == null || floor.getValue().last() < entry.index()) {
             return null;

@@ -35,9 +35,9 @@ public final class OutcomeFile {
         return outcomes;
     }
 
-    /** Appends a record, or extends the last one, so that the file does not grow while all writes are accepted. */
+    /** Appends a record, or extends the last one, so that the file grows only by refusals and results. */
     public void append(OutcomeRecord record) throws IOException {
-        OutcomeRecord joined = last == null ? null : last.joinedWith(record);
+        OutcomeRecord joined = last == null ? null : last.replacingStateWith(record);
         long offset = last == null || joined == null ? length : length - last.encodedLength();
         OutcomeRecord written = joined == null ? record : joined;
         byte[] bytes = written.encode();

@@ -80,6 +80,8 @@ public final class SnapshotStore implements AutoCloseable {
     /** Snapshots that are no longer published, and whose files are not deleted yet. */
     private final Queue<SnapshotInfo> obsolete = new ConcurrentLinkedQueue<>();
 
+    private volatile long keptFromIndex = Long.MAX_VALUE;
+
     private @Nullable IncomingSnapshot incoming;
     private volatile @Nullable IOException failure;
     private volatile SnapshotWriteListener listener = SnapshotWriteListener.NONE;
@@ -598,6 +600,12 @@ public final class SnapshotStore implements AutoCloseable {
         all.stream()
                 .filter(old -> !keep.contains(old) && sending.contains(old.position()))
                 .forEach(keep::add);
+        all.stream()
+                .filter(old -> old.position().index() >= keptFromIndex)
+                .max(NEWEST_FIRST)
+                .filter(oldest -> retainCount > 1 && !keep.contains(oldest))
+                .ifPresent(keep::add);
+        keep.sort(NEWEST_FIRST);
         sendingBytes = all.stream()
                 .filter(old -> sending.contains(old.position()))
                 .mapToLong(SnapshotInfo::length)
@@ -608,6 +616,14 @@ public final class SnapshotStore implements AutoCloseable {
         all.removeAll(keep);
         obsolete.addAll(all);
         verifiers.keySet().retainAll(keep);
+    }
+
+    /**
+     * Also keeps the oldest snapshot from an index on, unless only one is to be kept. A clean stop calls this, so that a series of
+     * restarts does not displace the snapshot from before a wrong write.
+     */
+    public void keepOldestFrom(long index) {
+        keptFromIndex = index;
     }
 
     public void setWriteListener(SnapshotWriteListener other) {

@@ -8,6 +8,7 @@ import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.replica.membership.LeadershipTransfers;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -36,6 +37,8 @@ final class GracefulShutdown {
     private volatile boolean isInProgress;
     /** Whether this node was the leader at some point during the shutdown. */
     private boolean wasLeader;
+
+    private volatile EventThread.@Nullable Timer closeTimeout;
 
     /** The operations that a shutdown performs on the node's client connections. */
     interface ClientConnections {
@@ -120,12 +123,22 @@ final class GracefulShutdown {
         boolean idle = !transferIfLeader()
                 && requests.isIdle()
                 && !clients.hasUnansweredCommands()
-                && !machine.hasPendingDeliveryAcks();
+                && !machine.hasPendingDeliveryAcks()
+                && !hasUnappliedEntries();
         if (idle || environment.nanoTime() - deadline > 0) {
+            machine.saveWhenClosed(raft.base().index());
             eventLoop.thread().execute(then);
         } else {
             pollLater(() -> drain(deadline, then));
         }
+    }
+
+    /** An entry that this node has stored may be acknowledged, and the next program should not be the first to execute it here. */
+    private boolean hasUnappliedEntries() {
+        return machine.isReplayVerified()
+                && raft.leader() != 0
+                && machine.outOfServiceError() == null
+                && machine.appliedIndex() < raft.last().index();
     }
 
     /**
@@ -153,11 +166,12 @@ final class GracefulShutdown {
     void close(Consumer<@Nullable HuckException> end) {
         AtomicBoolean ended = new AtomicBoolean();
         AtomicBoolean machineEnded = new AtomicBoolean();
-        EventThread.Timer late = eventLoop.thread().schedule(CLOSE_TIMEOUT_NANOS, () -> {
+        long start = environment.nanoTime();
+        scheduleTimeout(start, () -> {
             if (ended.compareAndSet(false, true)) {
                 end.accept(new HuckException.StorageFailed(
                         "ERR " + (machineEnded.get() ? "the log's disk" : "the machine") + " has not answered for "
-                                + TimeUnit.NANOSECONDS.toSeconds(CLOSE_TIMEOUT_NANOS)
+                                + TimeUnit.NANOSECONDS.toSeconds(environment.nanoTime() - start)
                                 + " s; the node stops as if it had been killed",
                         null));
             }
@@ -166,13 +180,24 @@ final class GracefulShutdown {
         machine.close(() -> {
             machineEnded.set(true);
             writer.close(() -> {
-                late.cancel();
+                Objects.requireNonNull(closeTimeout).cancel();
                 closeFiles.run();
                 eventLoop.thread().close();
                 if (ended.compareAndSet(false, true)) {
                     end.accept(null);
                 }
             });
+        });
+    }
+
+    private void scheduleTimeout(long start, Runnable expire) {
+        closeTimeout = eventLoop.thread().schedule(CLOSE_TIMEOUT_NANOS, () -> {
+            long seconds = TimeUnit.NANOSECONDS.toSeconds(environment.nanoTime() - start);
+            if (machine.isSavingAtClose() && seconds < ReplicatedMachine.SAVE_AT_CLOSE_SECONDS) {
+                scheduleTimeout(start, expire);
+            } else {
+                expire.run();
+            }
         });
     }
 }

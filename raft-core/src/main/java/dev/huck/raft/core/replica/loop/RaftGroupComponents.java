@@ -167,7 +167,11 @@ final class RaftGroupComponents {
         }
         // A state on disk is written out on demand, and only the node that writes it keeps its log meanwhile.
         raft.snapshotsFromMembers(options.snapshotsFromMembers() && !machine.isOnDisk());
-        raft.snapshotsForNewMembers(machine.hasSchema());
+        raft.snapshotsForNewMembers(machine.needsSnapshotToJoin());
+        if (machine.isReplayVerified() && !machine.isOnDisk() && snapshots.all().size() > 1) {
+            // The snapshot of a clean stop compacts nothing, and a node that restarts often may take no other one.
+            raft.compactToFallback(snapshots.all().get(1).position());
+        }
         this.invariants = options.checkInvariants() ? new RuntimeInvariantChecker(raft) : null;
         Durability level = raft.configuration().settings().durability();
         this.writer =

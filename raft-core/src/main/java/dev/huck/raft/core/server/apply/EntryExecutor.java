@@ -65,6 +65,9 @@ final class EntryExecutor {
         this.listener = listener;
         this.versions = state.machine().versions();
         context.observer(state.observer());
+        if (state.machine().isReplayVerified()) {
+            writes.outcomes().verify(state::machine);
+        }
     }
 
     /**
@@ -101,7 +104,12 @@ final class EntryExecutor {
             context.abandon();
             throw e;
         }
-        writes.outcomes().endEntry(entry);
+        try {
+            writes.outcomes().endEntry(entry);
+        } catch (IncompatibleProgramException e) {
+            throw new StateMachineFault(e);
+        }
+        state.setUnverifiedUntil(writes.outcomes().unverifiedUntil());
         state.applied(entry.index(), entry.term(), nanos);
         state.digest().applied(entry);
         return true;

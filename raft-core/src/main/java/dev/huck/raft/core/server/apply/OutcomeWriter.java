@@ -1,7 +1,6 @@
 package dev.huck.raft.core.server.apply;
 
 import dev.huck.raft.core.model.entry.OutcomeRecord;
-import dev.huck.raft.core.model.entry.RecordedOutcomes;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.IoErrors;
@@ -13,11 +12,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Keeps the records of an {@link OutcomeTracker} in the node's {@link OutcomeFile}. No reply waits for the file, so a
- * killed process may lack the records of its last milliseconds. State machine thread only, unless stated otherwise.
+ * Keeps the records of an {@link OutcomeTracker} in the node's {@link OutcomeFile}. If the replay is verified, the state machine
+ * thread writes them itself, before it sends the batch's replies. Otherwise no reply waits for the file, so a killed process may
+ * lack the records of its last milliseconds. State machine thread only, unless stated otherwise.
  */
 final class OutcomeWriter {
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
@@ -28,7 +29,11 @@ final class OutcomeWriter {
     /** While a disk hangs, further records are dropped. */
     private static final int MAX_QUEUED_WRITES = 1024;
 
+    /** A node that has differed from the majority is compared again within seconds of its rebuild. */
+    private static final long PAUSE_AFTER_DIVERGENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private final OutcomeTracker tracker;
+    private final boolean isVerified;
     private final NodeEnvironment environment;
     private final EventThread machineThread;
     private final EventThread fileThread;
@@ -37,6 +42,7 @@ final class OutcomeWriter {
     private volatile Consumer<List<OutcomeRecord>> listener = records -> {};
     private long writtenAt;
     private boolean isScheduled;
+    private EventThread.@Nullable Timer endOfPause;
     /** Whether the last write has failed. File thread only. */
     private boolean hasFailed;
 
@@ -44,11 +50,16 @@ final class OutcomeWriter {
     private boolean isCloseScheduled;
 
     OutcomeWriter(
-            OutcomeTracker tracker, NodeEnvironment environment, EventThread machineThread, EventThread fileThread) {
+            OutcomeTracker tracker,
+            NodeEnvironment environment,
+            EventThread machineThread,
+            EventThread fileThread,
+            boolean isVerified) {
+        this.isVerified = isVerified;
         this.tracker = tracker;
         this.environment = environment;
         this.machineThread = machineThread;
-        this.fileThread = fileThread;
+        this.fileThread = isVerified ? machineThread : fileThread;
         this.file = new OutcomeFile(environment.disk());
         this.writtenAt = environment.nanoTime() - MIN_INTERVAL_NANOS;
     }
@@ -56,9 +67,24 @@ final class OutcomeWriter {
     /** Gives the tracker the records of earlier processes. Called before the node starts. */
     void load() throws IOException {
         if (!environment.isLogVolatile()) {
-            RecordedOutcomes earlier = file.read();
-            tracker.expect(List.of(earlier), "the files " + OutcomeFile.NAME + "* in this replica's directory");
+            expectRecorded();
             tracker.startRecording();
+        }
+    }
+
+    private void expectRecorded() throws IOException {
+        tracker.expect(List.of(file.read()), "the files " + OutcomeFile.NAME + "* in this replica's directory");
+    }
+
+    /** Gives the tracker the records once more, for a rebuild. Only allowed if the replay is verified. */
+    void reload() {
+        flush();
+        try {
+            if (tracker.isRecording()) {
+                expectRecorded();
+            }
+        } catch (IOException e) {
+            report(e);
         }
     }
 
@@ -73,7 +99,7 @@ final class OutcomeWriter {
             return;
         }
         long wait = writtenAt + MIN_INTERVAL_NANOS - environment.nanoTime();
-        if (wait <= 0) {
+        if (wait <= 0 || isVerified) {
             flush();
         } else {
             isScheduled = true;
@@ -91,14 +117,28 @@ final class OutcomeWriter {
         }
         writtenAt = environment.nanoTime();
         listener.accept(records);
-        if (queuedWrites.get() < MAX_QUEUED_WRITES) {
+        if (isVerified) {
+            append(records);
+            if (!tracker.isRecording()) {
+                resumeLater();
+            }
+        } else if (queuedWrites.get() < MAX_QUEUED_WRITES) {
             queuedWrites.incrementAndGet();
-            fileThread.execute(() -> append(records));
+            fileThread.execute(() -> {
+                queuedWrites.decrementAndGet();
+                append(records);
+            });
         }
     }
 
+    private void resumeLater() {
+        if (endOfPause != null) {
+            endOfPause.cancel();
+        }
+        endOfPause = machineThread.schedule(PAUSE_AFTER_DIVERGENCE_NANOS, tracker::startRecording);
+    }
+
     private void append(List<OutcomeRecord> records) {
-        queuedWrites.decrementAndGet();
         try {
             for (OutcomeRecord record : records) {
                 file.append(record);
@@ -116,7 +156,11 @@ final class OutcomeWriter {
     /** Writes the remaining records, because the node is stopping. */
     void close() {
         flush();
-        fileThread.execute(this::closeFile);
+        if (isVerified) {
+            closeFile();
+        } else {
+            fileThread.execute(this::closeFile);
+        }
     }
 
     private void closeFile() {

@@ -152,6 +152,7 @@ final class ReadExecutor {
             return true;
         }
         long needed = Math.max(Math.max(read.index, read.minIndex()), replies.highestIndexShown);
+        needed = Math.max(needed, state.unverifiedUntil());
         String problem = needed > state.index() ? lagError(read, needed) : isStale(read) ? stalenessError(read) : null;
         if (problem != null) {
             if (problem.isEmpty()) {

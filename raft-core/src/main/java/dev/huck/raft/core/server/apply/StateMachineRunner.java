@@ -471,7 +471,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
         inbox.execute(clients::stopPreparations);
         inbox.execute(parts.elementRestorer::stop);
         // Close after the end of the current batch, so that its replies are still sent.
-        inbox.execute(() -> parts.thread.execute(() -> {
+        inbox.execute(() -> parts.thread.execute(() -> parts.persistence.close(() -> {
             parts.thread.close();
             parts.persistence.outcomes.close();
             clients.closeInProcess();
@@ -480,7 +480,22 @@ public final class StateMachineRunner implements ReplicatedMachine {
                 disk.close();
             }
             after.run();
-        }));
+        })));
+    }
+
+    @Override
+    public void saveWhenClosed(long logBase) {
+        parts.persistence.saveWhenClosed(logBase);
+    }
+
+    @Override
+    public boolean isSavingAtClose() {
+        return parts.persistence.isSavingAtClose();
+    }
+
+    @Override
+    public boolean isReplayVerified() {
+        return parts.persistence.isVerified();
     }
 
     @Override
@@ -500,8 +515,8 @@ public final class StateMachineRunner implements ReplicatedMachine {
     }
 
     @Override
-    public boolean hasSchema() {
-        return SchemaTable.hasSchema(state.machine());
+    public boolean needsSnapshotToJoin() {
+        return SchemaTable.hasSchema(state.machine()) || isReplayVerified();
     }
 
     @Override
@@ -524,7 +539,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
         if (positionChanged) {
             metrics.add("entries_applied", Math.max(0, state.index() - appliedIndex));
             appliedIndex = state.index();
-            parts.persistence.outcomes.endBatch();
+            parts.persistence.onStateChanged();
         }
         parts.elementRestorer.endBatch();
         parts.keyTracker.enforceLimits();

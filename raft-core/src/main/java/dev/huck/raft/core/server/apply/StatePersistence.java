@@ -2,6 +2,7 @@ package dev.huck.raft.core.server.apply;
 
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.model.entry.OutcomeRecord;
 import dev.huck.raft.core.platform.env.EventThread;
@@ -15,6 +16,7 @@ import dev.huck.raft.core.server.machine.WriteExecutor;
 import dev.huck.raft.core.server.program.IncompatibleProgramException;
 import dev.huck.raft.core.server.program.OutcomeTracker;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -33,7 +35,18 @@ public final class StatePersistence {
     private final VersionSnapshotTrigger versionSnapshots;
     private final SnapshotTaker snapshots;
     private final OutcomeTracker tracker;
+    private final EventThread machineThread;
+    private final EventThread snapshotThread;
+    private final boolean isVerified;
+    private final Runnable recordStateSoon;
+    /** The requested snapshots that wait until the replay is verified. */
+    private final List<Runnable> deferredSavers = new ArrayList<>();
+    /** The index of the state with which this process has started. */
+    private long startIndex;
+
     private volatile boolean isLogChecked;
+    private volatile boolean savesAtClose;
+    private volatile boolean isSavingAtClose;
 
     StatePersistence(
             ReplicatedState state,
@@ -48,9 +61,13 @@ public final class StatePersistence {
         this.snapshotStore = shared.snapshots();
         this.stepPolicies = executor.policies();
         NodeEnvironment env = host.environment();
-        this.outcomes = new OutcomeWriter(executor.outcomes(), env, machineThread, host.files());
         this.schemas = new SchemaGuard(
                 shared.digestChannel().self(), state, env, host.hold(), machineThread, host.files(), clients);
+        this.machineThread = machineThread;
+        this.snapshotThread = snapshotThread;
+        this.isVerified = state.machine().isReplayVerified();
+        this.recordStateSoon = host.checksumTime().limit(machineThread, this::recordState);
+        this.outcomes = new OutcomeWriter(executor.outcomes(), env, machineThread, host.files(), isVerified);
         this.versionSnapshots = new VersionSnapshotTrigger(replicator);
         this.snapshots = new SnapshotTaker(
                 state, snapshotStore, snapshotThread, replicator, env::nanoTime, this::onSnapshotSaved);
@@ -66,6 +83,7 @@ public final class StatePersistence {
             schemas.checkSavedSchema();
             outcomes.load();
             state.restoreNewest();
+            startIndex = state.index();
             schemas.checkRecordedSchema();
             onStateReplaced();
         } catch (IncompatibleProgramException e) {
@@ -84,6 +102,78 @@ public final class StatePersistence {
 
     void onStateReplaced() {
         versionSnapshots.onStateReplaced(state.configuration());
+        if (isVerified) {
+            tracker.onStateReplaced(state.index());
+            if (state.index() < startIndex) {
+                outcomes.reload(); // The rebuild executes writes that only an earlier program may have executed.
+            }
+        }
+    }
+
+    boolean isVerified() {
+        return isVerified;
+    }
+
+    /** Called after a batch that has changed the state, before its replies are sent. */
+    void onStateChanged() {
+        if (tracker.isStateUnrecorded()) {
+            recordStateSoon.run();
+        }
+        outcomes.endBatch();
+        if (!deferredSavers.isEmpty()) {
+            List<Runnable> savers = List.copyOf(deferredSavers);
+            deferredSavers.clear();
+            savers.forEach(this::save);
+        }
+    }
+
+    /** A state on disk may be too large for a checksum, but a commit is cheap, and leaves nothing to replay. */
+    private void recordState() {
+        if (!tracker.isStateUnrecorded() || !maySave()) {
+            return;
+        }
+        if (state.disk() == null) {
+            tracker.recordState();
+            outcomes.endBatch();
+        } else {
+            snapshots.commit();
+            tracker.onStateCommitted();
+        }
+    }
+
+    /** See {@link ReplicatedMachine#saveWhenClosed}. Thread-safe. */
+    void saveWhenClosed(long logBase) {
+        if (isVerified) {
+            snapshotStore.keepOldestFrom(logBase);
+            savesAtClose = true;
+        }
+    }
+
+    /** Whether the snapshot of a clean stop is being taken. Thread-safe. */
+    boolean isSavingAtClose() {
+        return isSavingAtClose;
+    }
+
+    /** Saves the state of a clean stop, unless no write would be replayed, and then runs a task on this thread. */
+    void close(Runnable then) {
+        SnapshotStore.SnapshotInfo newest = snapshotStore.newest();
+        boolean hasNewWrites = tracker.lastStepIndex()
+                > (newest == null ? 0 : newest.position().index());
+        if (!savesAtClose || !hasNewWrites || !tracker.isRecording() || !maySave()) {
+            then.run();
+            return;
+        }
+        isSavingAtClose = true;
+        recordState(); // A restore needs the checksum, and so does the next start if the snapshot fails.
+        if (state.disk() == null) {
+            snapshots.capture();
+        } else {
+            snapshots.commit();
+        }
+        snapshotThread.execute(() -> machineThread.execute(() -> {
+            isSavingAtClose = false;
+            then.run();
+        }));
     }
 
     /**
@@ -147,13 +237,17 @@ public final class StatePersistence {
     }
 
     private boolean maySave() {
-        return state.outOfServiceError() == null && !stepPolicies.isBeforeDropEntry(state.index());
+        return state.outOfServiceError() == null
+                && state.unverifiedUntil() == 0
+                && !stepPolicies.isBeforeDropEntry(state.index());
     }
 
     private void save(Runnable saver) {
         if (maySave()) {
             stepPolicies.forgetThrough(state.index());
             saver.run();
+        } else if (state.outOfServiceError() == null && state.unverifiedUntil() > 0) {
+            deferredSavers.add(saver);
         } else {
             replicator.snapshotAbandoned("the machine is being rebuilt");
         }

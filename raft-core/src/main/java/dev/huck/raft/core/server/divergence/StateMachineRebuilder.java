@@ -140,6 +140,7 @@ public final class StateMachineRebuilder {
         replicator.machineDistrusted(); // This call makes the replicator disregard an earlier restart notification.
         divergenceIndex = index;
         executor.alwaysBuildReplies();
+        executor.outcomes().discardRecords();
         faultIndex = index;
         rebuildBeforeIndex = isUnrecoverable ? index : first;
         if (isUnrecoverable) {

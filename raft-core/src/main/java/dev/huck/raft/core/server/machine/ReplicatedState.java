@@ -50,6 +50,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     private long index;
     private long term;
     private long stamp;
+    private long unverifiedUntil;
     private Configuration configuration = Configuration.EMPTY;
     private ReplicatedClientState clients = new ReplicatedClientState();
     private final StateDigest digest = new StateDigest();
@@ -114,6 +115,15 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     /** Returns the term of the last completely applied entry. */
     public long term() {
         return term;
+    }
+
+    /** Returns the index up to which a replay must get before its state is read or saved; 0 if there is none. */
+    public long unverifiedUntil() {
+        return unverifiedUntil;
+    }
+
+    public void setUnverifiedUntil(long checksumIndex) {
+        unverifiedUntil = checksumIndex;
     }
 
     LogPosition position() {
@@ -392,6 +402,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     private void install(Machine fresh, EngineState restored) {
         ReplicatedClientState with = restored.clients();
         stamp = 0;
+        unverifiedUntil = 0;
         applied(restored.position().index(), restored.position().term(), restored.stamp());
         clients = with;
         readPoint.setLead(with.timeLead().get());

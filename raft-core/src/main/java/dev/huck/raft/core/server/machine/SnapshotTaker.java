@@ -16,6 +16,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -156,6 +157,11 @@ public final class SnapshotTaker {
         if (disk != null && disk.isCommitDueAfter(LogEntryCodec.uncompressedLength(applied.payload()), maxBytes)) {
             commit(disk);
         }
+    }
+
+    /** Commits a state on disk. */
+    public void commit() {
+        commit(Objects.requireNonNull(state.disk()));
     }
 
     private void commit(DiskStateKeeper disk) {

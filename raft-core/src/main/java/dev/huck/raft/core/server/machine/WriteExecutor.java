@@ -20,6 +20,7 @@ import dev.huck.raft.core.server.program.MachineWrappers;
 import dev.huck.raft.core.server.program.OutcomeTracker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -42,6 +43,8 @@ public final class WriteExecutor {
     private boolean alwaysBuildsReplies;
     private long lastDroppedTickIndex;
     private int consecutiveDroppedTicks;
+    /** How many timers the current tick has run, which counts as that tick's result. */
+    private int timersOfTick;
 
     /** @param recordedSchema returns the schema that all members ran last; empty if there is none */
     public WriteExecutor(Supplier<String> recordedSchema) {
@@ -153,7 +156,7 @@ public final class WriteExecutor {
             }
             context.failed();
             replyWithError(command, context.index(), e, reply);
-            reportOutcome(command, context, reply.lastError());
+            reportOutcome(command, context, reply.lastError(), reply.resultHash());
             return;
         } catch (Throwable e) {
             // An Error or I/O exception has its cause outside the state, so other nodes may not fail.
@@ -163,7 +166,7 @@ public final class WriteExecutor {
             requireResult(machine, command, context, null);
             reply.replace(reportMissingWrite(command, context.index()));
         }
-        reportOutcome(command, context, reply.lastError());
+        reportOutcome(command, context, reply.lastError(), reply.resultHash());
         if (applier.mutation() != null) {
             respond(command, result, routed, reply);
         }
@@ -203,10 +206,10 @@ public final class WriteExecutor {
         }
     }
 
-    private void reportOutcome(Command command, AppliedWriteContext context, @Nullable String error)
+    private void reportOutcome(Command command, AppliedWriteContext context, @Nullable String error, long resultHash)
             throws StateMachineFault {
         try {
-            outcomes.ran(policies.currentNumber(), command, context.ordinal(), error);
+            outcomes.ran(policies.currentNumber(), command, context.ordinal(), error, resultHash);
         } catch (IncompatibleProgramException e) {
             throw new StateMachineFault(e);
         }
@@ -262,13 +265,14 @@ public final class WriteExecutor {
             reportDroppedTick(machine, context);
             return false;
         }
+        timersOfTick = 0;
         boolean isCompleted = policy == Policy.NORMAL
                 ? runTick(machine, context)
                 : runOnLargeStack(policy, () -> runTick(machine, context));
         if (isAfterLastDrop) {
             consecutiveDroppedTicks = 0;
         }
-        reportOutcome(InternalLogCommands.TICK, context, isCompleted ? null : "it throws an exception");
+        reportOutcome(InternalLogCommands.TICK, context, isCompleted ? null : "it throws an exception", timersOfTick);
         return isCompleted;
     }
 
@@ -297,7 +301,9 @@ public final class WriteExecutor {
                 TimerOutcomes timers =
                         MachineWrappers.timers(machine, recordedSchema.get()).orElse(null);
                 if (timers != null) {
-                    outcomes.timersRan(policies.currentNumber(), timers.outcomesOfLastTick(), context.ordinal());
+                    List<TimerOutcomes.Outcome> ran = timers.outcomesOfLastTick();
+                    timersOfTick = ran.size();
+                    outcomes.timersRan(policies.currentNumber(), ran, context.ordinal());
                 }
             }
             return true;

@@ -55,8 +55,28 @@ public final class IncompatibleProgramException extends RuntimeException {
         String change = error == null
                 ? " was refused when it was first applied, but this program accepts it"
                 : " was accepted when it was first applied, but this program refuses it (" + shorten(error) + ")";
+        return replayDiffers(describe(command, index, ordinal) + change, files);
+    }
+
+    /** A replay has accepted a write again, but with another result. */
+    static IncompatibleProgramException resultChanged(Command command, long index, int ordinal, String files) {
+        return replayDiffers(
+                describe(command, index, ordinal)
+                        + " had another result when it was first applied than with this program",
+                files);
+    }
+
+    /** A replay has repeated all results, but has left another state. */
+    static IncompatibleProgramException stateChanged(String part, long index, String files) {
+        return replayDiffers(
+                "the writes up to entry " + index + " of the log left another value in '" + shorten(part)
+                        + "' when they were first applied than with this program",
+                files);
+    }
+
+    private static IncompatibleProgramException replayDiffers(String difference, String files) {
         return new IncompatibleProgramException(
-                describe(command, index, ordinal) + change + ". Start the previous program again, and let the new"
+                difference + ". Start the previous program again, and let the new"
                         + " behaviour depend on context.version(); see 'Changing a program' in the guide. If the program"
                         + " is unchanged, it is not deterministic. To continue with the new outcome and thus with other"
                         + " data, delete " + files,

@@ -1,49 +1,49 @@
 package dev.huck.raft.core.server.program;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.StateChecksum;
 import dev.huck.raft.api.TimerOutcomes;
 import dev.huck.raft.api.spi.LogEntry;
-import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.entry.OutcomeRecord;
 import dev.huck.raft.core.model.entry.OutcomeRecord.Outcome;
 import dev.huck.raft.core.model.entry.RecordedOutcomes;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Records whether each step is accepted or refused, and compares a replay with what an earlier process has recorded.
- * Replies are not compared, because a program may reword them. State machine thread only.
+ * Records whether each step is accepted or refused, and compares a replay with what an earlier process has recorded. If the
+ * {@linkplain Machine#isReplayVerified replay is verified}, that includes the results of accepted steps and the state's checksum.
+ * Errors are never compared, because a program may reword them. State machine thread only.
  */
 public final class OutcomeTracker {
-    private static final int INITIAL_STEPS = 16;
+    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
     /** Above the number of any command's step. */
     private static final int FIRST_TIMER_STEP = 1 << 30;
 
-    /** The outcomes that earlier processes have recorded, until the replay has passed them. */
-    private List<RecordedOutcomes> earlier = List.of();
-
-    private String files = "";
-    /** The earlier outcomes of the current entry; null if it has none. */
-    private @Nullable OutcomeRecord expected;
+    private final OutcomeRecordBuilder records = new OutcomeRecordBuilder();
+    /** The outcomes that earlier processes have recorded; null once the replay has passed them. */
+    private @Nullable ExpectedOutcomes earlier;
+    /** Returns the current state machine; null unless its replay is verified. */
+    private @Nullable Supplier<Machine> verified;
     /** Whether the state includes a step that the members have dropped, so that it will be rebuilt. */
     private boolean awaitsRebuild;
 
     private boolean hasPassedEarlier;
     private boolean isRecording;
+    private boolean hasWarnedOfChecksum;
     private long index;
+    private long lastStepIndex;
+    /** Whether a step has run since the state was loaded or recorded. */
+    private boolean isStateChanged;
 
-    // The record that is being built. It is empty if last is 0.
-    private long first;
-    private long last;
-    private long term;
-    private long minStamp;
-    private long maxStamp;
-    private long[] steps = new long[INITIAL_STEPS];
-    private int stepCount;
-    private int stepsOfCompleteEntries;
-    private final List<OutcomeRecord> finished = new ArrayList<>();
+    /** Also records and compares results and checksums. Call before {@link #expect}. */
+    public void verify(Supplier<Machine> currentMachine) {
+        verified = currentMachine;
+    }
 
     /**
      * Sets the outcomes with which the following entries are compared.
@@ -52,8 +52,7 @@ public final class OutcomeTracker {
      * @param fileNames tells an operator where the records are
      */
     public void expect(List<RecordedOutcomes> byNode, String fileNames) {
-        earlier = byNode;
-        files = fileNames;
+        earlier = new ExpectedOutcomes(byNode, fileNames, verified != null);
     }
 
     /** Records the outcomes of all entries after the expected ones, for {@link #drain}. */
@@ -61,35 +60,42 @@ public final class OutcomeTracker {
         isRecording = true;
     }
 
-    public void beginEntry(LogEntry entry) {
-        awaitsRebuild &= entry.index() > index;
-        index = entry.index();
-        expected = earlier.isEmpty() ? null : findEarlier(entry);
-        stepCount = stepsOfCompleteEntries;
-        if (index != last + 1 || entry.term() != term) {
-            finishRecord();
-        }
-        if (last == 0) {
-            first = index;
-            term = entry.term();
-            minStamp = Long.MAX_VALUE;
-            maxStamp = Long.MIN_VALUE;
+    public boolean isRecording() {
+        return isRecording;
+    }
+
+    /**
+     * Withdraws the records of a verified replay, and stops recording, because this node differs from the majority. Its wrong
+     * records would otherwise stop the right program.
+     */
+    public void discardRecords() {
+        if (verified != null) {
+            earlier = null;
+            isRecording = false;
+            records.discardAll();
         }
     }
 
-    private @Nullable OutcomeRecord findEarlier(LogEntry entry) {
-        for (RecordedOutcomes outcomes : earlier) {
-            OutcomeRecord found = outcomes.find(entry);
-            if (found != null) {
-                return found;
-            }
+    /** Continues after a state that was loaded from a snapshot. */
+    public void onStateReplaced(long stateIndex) {
+        index = stateIndex;
+        lastStepIndex = 0;
+        awaitsRebuild = false;
+        isStateChanged = false;
+    }
+
+    public void beginEntry(LogEntry entry) {
+        awaitsRebuild &= entry.index() > index;
+        index = entry.index();
+        if (earlier != null) {
+            earlier.beginEntry(entry);
         }
-        return null;
+        records.beginEntry(entry);
     }
 
     /** Returns the outcome that a step of the current entry had in an earlier process; null if that is unknown. */
     public @Nullable Outcome earlierOutcome(int step) {
-        return expected == null || awaitsRebuild ? null : expected.outcomeOf(index, step);
+        return earlier == null || awaitsRebuild ? null : earlier.outcomeOf(step);
     }
 
     /**
@@ -97,18 +103,25 @@ public final class OutcomeTracker {
      *
      * @param ordinal the position of the step's command within the entry
      * @param error the step's error; null if the step was accepted
+     * @param resultHash the hash of an accepted step's result
      * @throws IncompatibleProgramException if the step had another outcome in an earlier process
      */
-    public void ran(int step, Command command, int ordinal, @Nullable String error) {
-        Outcome outcome = error == null ? Outcome.ACCEPTED : Outcome.REFUSED;
+    public void ran(int step, Command command, int ordinal, @Nullable String error, long resultHash) {
         Outcome before = earlierOutcome(step);
         if (before == Outcome.DROPPED) {
             awaitsRebuild = true;
-        } else if (before != null && before != outcome) {
-            throw IncompatibleProgramException.outcomeChanged(command, index, ordinal, error, files);
+        } else if (before != null && earlier != null) {
+            earlier.compareStep(step, command, ordinal, error, Long.hashCode(resultHash));
         }
         if (error != null) {
-            list(step, outcome);
+            records.addStep(step, Outcome.REFUSED);
+        }
+        if (verified != null) {
+            lastStepIndex = index;
+            isStateChanged = true;
+            if (error == null) {
+                records.addResult(Long.hashCode(resultHash));
+            }
         }
     }
 
@@ -123,39 +136,77 @@ public final class OutcomeTracker {
         }
         int firstStep = FIRST_TIMER_STEP + tickStep * TimerOutcomes.MAX_PER_TICK;
         for (int i = 0; i < Math.min(timers.size(), TimerOutcomes.MAX_PER_TICK); i++) {
-            ran(firstStep + i, timers.get(i).command(), ordinal, timers.get(i).error());
+            TimerOutcomes.Outcome timer = timers.get(i);
+            ran(firstStep + i, timer.command(), ordinal, timer.error(), timer.resultHash());
         }
     }
 
     /** Reports that a step of the current entry was skipped, as the members have decided. */
     public void dropped(int step) {
-        if (earlierOutcome(step) != Outcome.DROPPED) {
+        if (earlier != null && earlierOutcome(step) != Outcome.DROPPED) {
             // The earlier process may have run the step, so its later outcomes say nothing about this state.
-            earlier.forEach(outcomes -> outcomes.discardFrom(index));
-            expected = null;
+            earlier.discardRest();
         }
-        list(step, Outcome.DROPPED);
+        records.addStep(step, Outcome.DROPPED);
     }
 
-    private void list(int step, Outcome outcome) {
-        if (stepCount == steps.length) {
-            steps = Arrays.copyOf(steps, 2 * stepCount);
-        }
-        steps[stepCount++] = OutcomeRecord.listedStep(index - first, step, outcome);
-    }
-
+    /**
+     * Reports that all steps of the current entry have run.
+     *
+     * @throws IncompatibleProgramException if an earlier process had another state after this entry
+     */
     public void endEntry(LogEntry entry) {
-        if (!earlier.isEmpty() && earlier.stream().allMatch(outcomes -> outcomes.lastIndex() < index)) {
-            hasPassedEarlier = earlier.stream().anyMatch(outcomes -> outcomes.lastIndex() > 0);
-            earlier = List.of();
+        if (earlier != null && earlier.lastIndex() < index) {
+            hasPassedEarlier = earlier.lastIndex() > 0;
+            earlier = null;
+        } else if (earlier != null && isStateChanged && !awaitsRebuild) {
+            earlier.compareState(this::checksum);
         }
-        if (isRecording && earlier.isEmpty()) {
-            long stamp = LogEntryCodec.stamp(entry.payload());
-            last = index;
-            minStamp = Math.min(minStamp, stamp);
-            maxStamp = Math.max(maxStamp, stamp);
-            stepsOfCompleteEntries = stepCount;
+        records.endEntry(entry, isRecording && earlier == null);
+    }
+
+    /** A state without a checksum must not stop the node, so its replay compares only the results. */
+    private @Nullable StateChecksum checksum() {
+        try {
+            return verified == null
+                    ? null
+                    : verified.get().comparableState().map(StateChecksum::of).orElse(null);
+        } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
+            if (!hasWarnedOfChecksum) {
+                LOG.warn("can't compute the state's checksum, so a replay compares only results: {}", e.toString());
+            }
+            hasWarnedOfChecksum = true;
+            return null;
         }
+    }
+
+    /** Returns the index that a replay must reach before its state may be served or saved; 0 if there is none. */
+    public long unverifiedUntil() {
+        return isStateChanged && earlier != null && earlier.stateIndex() > index ? earlier.stateIndex() : 0;
+    }
+
+    /** Returns the last entry in which a verified machine has run a step since its state was loaded; 0 if there is none. */
+    public long lastStepIndex() {
+        return lastStepIndex;
+    }
+
+    /** Whether a verified machine's state has changed since it was last recorded, and no replay is in progress. */
+    public boolean isStateUnrecorded() {
+        return isStateChanged && isRecording && !awaitsRebuild && (earlier == null || earlier.lastIndex() <= index);
+    }
+
+    /** Records the checksum of an {@linkplain #isStateUnrecorded unrecorded} state. Call between two entries. */
+    public void recordState() {
+        isStateChanged = false;
+        StateChecksum checksum = checksum();
+        if (checksum != null) {
+            records.addState(RecordedState.of(checksum));
+        }
+    }
+
+    /** Notes that a state on disk was committed, so that no replay will compute it again. */
+    public void onStateCommitted() {
+        isStateChanged = false;
     }
 
     /** Whether earlier processes have recorded outcomes, and the replay has repeated them all. */
@@ -165,25 +216,11 @@ public final class OutcomeTracker {
 
     /** Whether {@link #drain} would return a record. */
     public boolean hasRecords() {
-        return last != 0 || !finished.isEmpty();
+        return records.hasRecords();
     }
 
     /** Returns the records since the previous call. Call between two entries. */
     public List<OutcomeRecord> drain() {
-        finishRecord();
-        List<OutcomeRecord> records = List.copyOf(finished);
-        finished.clear();
-        return records;
-    }
-
-    private void finishRecord() {
-        if (last != 0) {
-            long[] listed = Arrays.copyOf(steps, stepsOfCompleteEntries);
-            Arrays.sort(listed);
-            finished.add(new OutcomeRecord(first, last, term, minStamp, maxStamp, listed));
-        }
-        last = 0;
-        stepCount = 0;
-        stepsOfCompleteEntries = 0;
+        return records.drain();
     }
 }

@@ -59,6 +59,7 @@ final class ClientRequestProcessorTest {
                         null,
                         null,
                         null,
+                        null,
                         new ProblemSources(),
                         new ChecksumCost(),
                         new ClusterClock(shell.environment),

@@ -61,8 +61,8 @@ class OutcomeTrackerTest {
             for (int step = 0; step < entries[i].length(); step++) {
                 switch (entries[i].charAt(step)) {
                     case 'd' -> tracker.dropped(step);
-                    case 'r' -> tracker.ran(step, ADD, step, "ERR no");
-                    default -> tracker.ran(step, ADD, step, null);
+                    case 'r' -> tracker.ran(step, ADD, step, "ERR no", 0);
+                    default -> tracker.ran(step, ADD, step, null, 0);
                 }
             }
             tracker.endEntry(entry);
