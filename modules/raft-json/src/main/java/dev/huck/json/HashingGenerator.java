@@ -173,11 +173,15 @@ final class HashingGenerator extends GeneratorBase {
 
     @Override
     public void writeStartObject(@Nullable Object value) throws IOException {
+        startObject(value, null);
+    }
+
+    private void startObject(@Nullable Object value, @Nullable Object typeId) throws IOException {
         startValue();
         if (value == null || value instanceof Map) {
             enter(Kind.MAP, path);
         } else {
-            StatePath fields = path.fieldsOf(value.getClass());
+            StatePath fields = path.fieldsOf(value.getClass(), typeId);
             add(path, location, OBJECT, fields.classHash());
             enter(Kind.OBJECT, fields);
         }
@@ -221,11 +225,10 @@ final class HashingGenerator extends GeneratorBase {
         location = valueLocation;
     }
 
-    /** The path tells the classes of objects apart, so only other values need their type id. */
     @Override
     public WritableTypeId writeTypePrefix(WritableTypeId typeId) throws IOException {
         if (typeId.valueShape == JsonToken.START_OBJECT) {
-            writeStartObject(typeId.forValue);
+            startObject(typeId.forValue, typeId.id);
         } else if (typeId.valueShape == JsonToken.START_ARRAY) {
             writeStartArray(typeId.forValue);
         } else {

@@ -47,6 +47,7 @@ final class StatePath {
 
     private @Nullable Map<String, AnnotatedMember> fields;
     private @Nullable StatePath elements;
+    private long classHash;
 
     /** Creates the path of a whole state. */
     StatePath(JsonMapper json, JavaType type) {
@@ -121,14 +122,14 @@ final class StatePath {
      * Returns the path that has the fields of an object in this place. Each subclass has its own, because a program may add
      * or remove a field whose name another subclass has too.
      */
-    StatePath fieldsOf(Class<?> objectClass) {
+    StatePath fieldsOf(Class<?> objectClass, @Nullable Object typeId) {
         if (objectClass == type.getRawClass()) {
             return folded;
         }
-        return folded.byClass.computeIfAbsent(objectClass, folded::subclass);
+        return folded.byClass.computeIfAbsent(objectClass, same -> folded.subclass(objectClass, typeId));
     }
 
-    private StatePath subclass(Class<?> objectClass) {
+    private StatePath subclass(Class<?> objectClass, @Nullable Object typeId) {
         Class<?> named = ObjectTraits.classOf(objectClass);
         // A restore may choose another class of the JDK, such as for a Map.Entry.
         if (named == type.getRawClass()
@@ -138,13 +139,18 @@ final class StatePath {
             return this;
         }
         JavaType specialized = json.getTypeFactory().constructSpecializedType(type, named);
-        return children.computeIfAbsent(
-                "(" + StoredNames.of(named) + ")", step -> new StatePath(json, this, step, specialized, true));
+        StatePath subclass = children.computeIfAbsent(
+                "(" + (typeId == null ? StoredNames.of(named) : typeId) + ")",
+                step -> new StatePath(json, this, step, specialized, true));
+        // Without a type id, a snapshot does not name the class behind an abstract type, so a program may rename that
+        // class.
+        subclass.classHash = typeId == null && type.isAbstract() ? 0 : subclass.step;
+        return subclass;
     }
 
     /** Returns what tells an object's class from the others that its place may hold. */
     long classHash() {
-        return isSubclass ? step : 0;
+        return classHash;
     }
 
     private StatePath child(String step, @Nullable JavaType declared) {

@@ -1,5 +1,6 @@
 package dev.huck.json;
 
+import static dev.huck.json.JsonChecksumTest.checksum;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -151,10 +152,6 @@ class AddedFieldsTest {
 
     private static void restore(Machine machine, byte[] snapshot) throws IOException {
         machine.restore(new DataInputStream(new ByteArrayInputStream(snapshot)));
-    }
-
-    private static StateChecksum checksum(Machine machine) {
-        return StateChecksum.of(machine.comparableState().orElseThrow());
     }
 
     @Test

@@ -1,16 +1,32 @@
 package dev.huck.json;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.annotation.JsonIdentityInfo;
+import com.fasterxml.jackson.annotation.ObjectIdGenerators;
+import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.StateChecksum;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.DayOfWeek;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -41,6 +57,10 @@ class JsonChecksumTest {
     static <S> StateChecksum checksum(S state, Consumer<S> change) {
         Machine machine = Machines.json(state, commands -> {});
         change.accept(state);
+        return checksum(machine);
+    }
+
+    static StateChecksum checksum(Machine machine) {
         return StateChecksum.of(machine.comparableState().orElseThrow());
     }
 
@@ -91,13 +111,133 @@ class JsonChecksumTest {
     @Test
     void aRecursiveTypeHasFewPartsAndDiffersAtAnyDepth() {
         assertEquals("term", difference(bank -> bank.term = new Literal(1), bank -> bank.term = new Negated(1)));
-        assertEquals(
-                "term(Sum).left(Literal).value #",
-                difference(nested(new Literal(1)), nested(new Literal(2))).replace("right", "left"));
+        assertEquals("term(Sum).right(Literal).value #", difference(nested(new Literal(1)), nested(new Literal(2))));
         assertEquals("term(Sum).right(Sum).left #", difference(nested(new Literal(1)), nested(new Negated(1))));
+        assertEquals(12, checksum(new Bank(), nested(new Literal(1))).values().size());
+    }
+
+    record Four<T>(T aVeryLongNameOfAComponentThatMakesThePathTooLongForTheNameOfAPart, T b, T c, T d) {
+        static <T> Four<T> of(T each) {
+            return new Four<>(each, each, each, each);
+        }
+    }
+
+    static final class Wide {
+        @Nullable
+        Four<Four<Four<Four<Four<AtomicLong>>>>> tree;
+    }
+
+    private static StateChecksum wide(long leaf) {
+        return checksum(
+                new Wide(), wide -> wide.tree = Four.of(Four.of(Four.of(Four.of(Four.of(new AtomicLong(leaf)))))));
+    }
+
+    @Test
+    void pathsBeyondTheLimitAreComparedTogether() {
+        Map<String, Long> parts = wide(1).values();
+        assertEquals(961, parts.size());
+        assertEquals(parts, wide(1).values());
+        Four<AtomicLong> same = Four.of(new AtomicLong(1));
+        StateChecksum lastChanged = checksum(
+                new Wide(),
+                wide -> wide.tree = withLast(
+                        Four.of(Four.of(Four.of(same))),
+                        withLast(
+                                Four.of(Four.of(same)),
+                                withLast(Four.of(same), withLast(same, withLast(same.b(), new AtomicLong(2)))))));
+        assertTrue(wide(1).firstDifference(lastChanged).orElseThrow().startsWith("all fields #"));
+    }
+
+    private static <T> Four<T> withLast(T others, T last) {
+        return new Four<>(others, others, others, last);
+    }
+
+    static class Animal {
+        int legs;
+    }
+
+    static final class Bird extends Animal {}
+
+    /** Has what a restore changes, or must take care to keep. */
+    static final class Mixed {
+        final PriorityQueue<Integer> heap = new PriorityQueue<>();
+        final List<Animal> animals = new ArrayList<>();
+        final List<Number> numbers = new ArrayList<>();
+        final Map<Double, Map<DayOfWeek, String>> nested = new TreeMap<>();
+        Collection<String> readOnly = List.of();
+        Map.Entry<String, Integer> entry = Map.entry("a", 1);
+        Optional<ZonedDateTime> time = Optional.empty();
+        byte[] bytes = {};
+        transient int reads;
+
+        void fill() {
+            heap.addAll(List.of(5, 3, 4, 1, 2));
+            Bird shared = new Bird();
+            animals.addAll(List.of(shared, new Animal(), shared));
+            numbers.addAll(List.of(1, 2L, 0.1f, -0.0, 2e23, new BigDecimal("1.10"), BigInteger.TEN.pow(30)));
+            nested.put(2e23, new HashMap<>(Map.of(DayOfWeek.MONDAY, "\ud83d", DayOfWeek.FRIDAY, "")));
+            readOnly = Set.of("a", "b", "c");
+            time = Optional.of(ZonedDateTime.parse("2020-10-25T02:30+01:00[Europe/Berlin]"));
+            bytes = new byte[] {1, -1};
+            reads++;
+        }
+    }
+
+    @Test
+    void aRestoredStateEqualsTheRunningOne() throws IOException {
+        byte[] snapshot = JsonStates.save(new Mixed(), Mixed::fill);
+        Machine restored = Machines.json(new Mixed(), commands -> {});
+        restored.restore(new DataInputStream(new ByteArrayInputStream(snapshot)));
         assertEquals(
-                12,
-                checksum(new Bank(), nested(new Literal(1))).values().size(),
-                checksum(new Bank(), nested(new Literal(1))).values().toString());
+                checksum(new Mixed(), Mixed::fill).values(), checksum(restored).values());
+    }
+
+    @Test
+    void theOrderInAHeapIsIgnoredButTheClassOfAnObjectIsNot() {
+        assertEquals(
+                checksum(new Mixed(), mixed -> mixed.heap.addAll(List.of(1, 2, 3)))
+                        .values(),
+                checksum(new Mixed(), mixed -> mixed.heap.addAll(List.of(1, 3, 2)))
+                        .values());
+        assertEquals(
+                Optional.of("animals[*]"),
+                checksum(new Mixed(), mixed -> mixed.animals.add(new Bird()))
+                        .firstDifference(checksum(new Mixed(), mixed -> mixed.animals.add(new Animal()))));
+    }
+
+    /** Nodes store checksums, and exchange them with other builds on other JDKs. JDK 17 prints 2e23 unlike later ones. */
+    @Test
+    void theChecksumOfAStateNeverChanges() {
+        Map<String, Long> parts = checksum(new Mixed(), Mixed::fill).values();
+        assertEquals(-1_414_278_684, parts.hashCode(), parts::toString);
+    }
+
+    static final class Link {
+        final List<Link> next = new ArrayList<>();
+    }
+
+    @Test
+    void aStateThatCannotBeWrittenFailsOnlyItsComparison() {
+        Link link = new Link();
+        Machine machine = Machines.json(link, commands -> {});
+        Map<String, Long> before = checksum(machine).values();
+        link.next.add(link);
+        ComparableState cycle = machine.comparableState().orElseThrow();
+        assertThrows(IOException.class, () -> cycle.addTo(new StateChecksum()));
+        link.next.clear();
+        assertEquals(before, checksum(machine).values());
+    }
+
+    @JsonIdentityInfo(generator = ObjectIdGenerators.IntSequenceGenerator.class)
+    static final class Identified {
+        int value;
+    }
+
+    @Test
+    void aStateWithObjectIdsIsNotCompared() {
+        ComparableState state = Machines.json(new Identified(), commands -> {})
+                .comparableState()
+                .orElseThrow();
+        assertThrows(IOException.class, () -> state.addTo(new StateChecksum()));
     }
 }
