@@ -19,6 +19,7 @@ final class MeasuredBank extends ForwardingMachine {
 
     @Override
     public List<Metric> measurements() {
-        return List.of(Metric.gauge("bank_reserve", "The balance of the first account.", accounts.balance("anna")));
+        double reserve = (double) accounts.balance("anna");
+        return List.of(Metric.gauge("bank_reserve", "The balance of the first account.", reserve));
     }
 }

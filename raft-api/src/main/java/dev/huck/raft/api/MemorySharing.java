@@ -21,7 +21,7 @@ public interface MemorySharing {
      * @param heapLimit the part of the heap that the node's other groups do not use
      * @param reserved the part of that limit that the node has promised to no other group
      * @param isHeapFull whether the node has measured that its heap is too full for any more data
-     * @param maxMemory a shard's part of the memory that the operator allows a node, like Redis's {@code maxmemory}
+     * @param maxMemory a shard's part of the memory that the operator allows a node
      * @param evictionSettings the {@link Usage#evictionSettings} for which {@code maxMemory} was computed
      */
     record Grant(long heapLimit, long reserved, boolean isHeapFull, long maxMemory, String evictionSettings) {
