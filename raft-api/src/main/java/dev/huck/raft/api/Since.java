@@ -17,6 +17,8 @@ import java.lang.annotation.Target;
  * <p>Until every member supports that version, new nodes execute writes as the old nodes do: they refuse a call that
  * uses the addition, and leave the addition out of results. A component or field that is null, zero, false or an empty
  * {@code Optional} counts as not used.
+ *
+ * <p>A field of the state is not saved until its version is in use, and then starts with its initial value on every node.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
