@@ -79,10 +79,10 @@ public final class MachineWrappers {
                                             && machine.capability(type).isEmpty())
                                     .map(Class::getSimpleName),
                             Stream.of(
-                                    "every method of Machine that the wrapper does not pass on, such as comparableState"))
-                    .collect(Collectors.joining(", and of "));
+                                    "any method of Machine that the wrapper does not pass on, such as comparableState"))
+                    .collect(Collectors.joining(", or "));
             return "wraps a " + owner.getClass().getSimpleName() + " in "
-                    + machine.getClass().getName() + ", so the node makes no use of " + lost
+                    + machine.getClass().getName() + ", so the node can't use " + lost
                     + ": let the wrapper extend ForwardingMachine.";
         });
     }
