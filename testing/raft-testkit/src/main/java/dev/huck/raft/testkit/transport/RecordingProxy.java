@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * of the transport's protocol.
  */
 final class RecordingProxy implements Closeable {
-    private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
+    private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     /** The bytes of each connection to the transport, each followed by the bytes of the other direction. */
     private final List<ByteArrayOutputStream> recorded = new CopyOnWriteArrayList<>();

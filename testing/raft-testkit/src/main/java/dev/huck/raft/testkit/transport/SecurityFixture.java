@@ -86,7 +86,7 @@ final class SecurityFixture implements Closeable {
     /** Also opens a cluster port if the transport declares those, so that a test covers each port. */
     FakeGateway startWithAllPorts(Options.Builder options) throws IOException {
         for (int attempt = 1; declares(SecurityOption.CLUSTER_PORTS); attempt++) {
-            try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
                 options.clusterPort(free.getLocalPort());
             }
             try {
