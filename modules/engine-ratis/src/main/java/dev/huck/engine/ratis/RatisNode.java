@@ -438,8 +438,16 @@ final class RatisNode extends AbstractNode {
                 .join());
         host.transport().stopClients();
         long end = System.nanoTime() + options.electionTimeoutMax().toNanos();
-        while ((!replication.isIdle() || machine.hasPendingDeliveryAcks()) && System.nanoTime() - end < 0) {
+        while ((!replication.isIdle() || machine.hasPendingDeliveryAcks() || hasUnappliedEntries())
+                && System.nanoTime() - end < 0) {
             LockSupport.parkNanos(DRAIN_POLL_NANOS);
         }
+    }
+
+    /** An entry that this node has stored may be acknowledged, and the next program should not be the first to execute it here. */
+    private boolean hasUnappliedEntries() {
+        return machine.isReplayVerified()
+                && status().leader().isPresent()
+                && machine.appliedIndex() < ratis.lastIndex();
     }
 }

@@ -28,13 +28,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * Writes a full backup when the newest one in the folder is too old, has an older version of the commands, or is
- * followed by a gap in the archived log. One
- * thread calls {@link #writeIfDue}.
+ * followed by a gap in the archived log or by writes of an earlier program. One thread calls {@link #writeIfDue}.
  */
 final class BackupWriter {
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
@@ -52,6 +52,7 @@ final class BackupWriter {
     private final Options options;
     private final ClusterAdmin admin;
     private final SnapshotStore snapshots;
+    private final LongSupplier lastIndexOfEarlierProgram;
     private final BooleanSupplier isStopped;
     private final BackupRetention retention;
 
@@ -89,7 +90,9 @@ final class BackupWriter {
             Options options,
             ClusterAdmin admin,
             SnapshotStore snapshots,
+            LongSupplier lastIndexOfEarlierProgram,
             BooleanSupplier isStopped) {
+        this.lastIndexOfEarlierProgram = lastIndexOfEarlierProgram;
         this.folder = folder;
         this.retention = new BackupRetention(options.backupInterval(), options.backupRetention(), System::nanoTime);
         this.cluster = cluster;
@@ -143,6 +146,7 @@ final class BackupWriter {
         return pendingSnapshot != null
                 || discontinuities != checkedDiscontinuities
                 || isTooOld(status)
+                || precedesThisProgram()
                 || status.configuration().machine() > backedUpVersion;
     }
 
@@ -157,6 +161,12 @@ final class BackupWriter {
             backedUpVersion = header.configuration().machine();
         }
         return current.machine() > backedUpVersion && status.appliedIndex() >= current.index();
+    }
+
+    /** Whether a restore from the newest backup would replay writes of two programs, which neither may be able to repeat. */
+    private boolean precedesThisProgram() {
+        SeenBackup seen = newestSeen;
+        return seen != null && seen.index() < lastIndexOfEarlierProgram.getAsLong();
     }
 
     private boolean isTooOld(NodeStatus status) {
@@ -187,7 +197,7 @@ final class BackupWriter {
         boolean canCover = status.appliedIndex() >= mustCover;
         if (mustCover > 0 && canCover) {
             writeOrFreeSpace(archive, status.storeId(), mustCover, requested);
-        } else if (newest == null || isTooOld(status) || hasOlderVersion(newest, status)) {
+        } else if (newest == null || isTooOld(status) || precedesThisProgram() || hasOlderVersion(newest, status)) {
             writeOrFreeSpace(archive, status.storeId(), 0, requested);
         }
         if (canCover && pendingSnapshot == null) {

@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -41,6 +42,7 @@ final class GroupBackups implements Backups {
     private final SnapshotStore snapshots;
     private final ArchiveQueue queue;
     private final CommitConfirmer confirmer;
+    private final LongSupplier lastIndexOfEarlierProgram;
 
     /** When the group began to wait for the first backup of its history. */
     private volatile long startedAt = System.nanoTime();
@@ -67,7 +69,9 @@ final class GroupBackups implements Backups {
             ClusterAdmin admin,
             SnapshotStore snapshots,
             ArchiveQueue queue,
-            CommitConfirmer confirmer) {
+            CommitConfirmer confirmer,
+            LongSupplier lastIndexOfEarlierProgram) {
+        this.lastIndexOfEarlierProgram = lastIndexOfEarlierProgram;
         this.confirmer = confirmer;
         this.node = node;
         this.replica = replica;
@@ -177,7 +181,8 @@ final class GroupBackups implements Backups {
                     : log.continueIn(folder);
             archiver = log;
             startedAt = System.nanoTime();
-            writer = new BackupWriter(folder, cluster, node.options(), admin, snapshots, () -> isStopped);
+            writer = new BackupWriter(
+                    folder, cluster, node.options(), admin, snapshots, lastIndexOfEarlierProgram, () -> isStopped);
         }
         ArchiveProgress.Confirmation confirmed = isStopped ? ArchiveProgress.Confirmation.NONE : confirmer.poll(status);
         boolean mayWrite = isStopped || node.isStopping() || history.mayWrite(cluster, node::checkedClusters);

@@ -75,7 +75,14 @@ public final class ScheduledBackups implements Backups {
         this.formerArchives = new FormerArchives(options.backupInterval(), options.backupRetention(), System::nanoTime);
         this.directory = runner.directory()::get;
         this.queue = new ArchiveQueue(Math.min(MAX_QUEUE_BYTES, host.budget().limit() / 2));
-        this.home = new GroupBackups(this, null, admin, snapshots, queue, confirmer(admin, runner, wallNanos));
+        this.home = new GroupBackups(
+                this,
+                null,
+                admin,
+                snapshots,
+                queue,
+                confirmer(admin, runner, wallNanos),
+                runner.persistence()::lastIndexOfEarlierProgram);
         groups.add(home);
         NodeMetrics metrics = host.metrics();
         metrics.addGauge(
@@ -98,7 +105,13 @@ public final class ScheduledBackups implements Backups {
     public Backups forReplica(
             ReplicaIdentity replica, ClusterAdmin replicaAdmin, SnapshotStore snapshots, StateMachineRunner runner) {
         return new GroupBackups(
-                this, replica, replicaAdmin, snapshots, queue.newSibling(), confirmer(replicaAdmin, runner, wallNanos));
+                this,
+                replica,
+                replicaAdmin,
+                snapshots,
+                queue.newSibling(),
+                confirmer(replicaAdmin, runner, wallNanos),
+                runner.persistence()::lastIndexOfEarlierProgram);
     }
 
     private static CommitConfirmer confirmer(ClusterAdmin admin, StateMachineRunner runner, LongSupplier wallNanos) {

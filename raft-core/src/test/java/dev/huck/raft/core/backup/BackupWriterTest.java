@@ -60,8 +60,8 @@ class BackupWriterTest {
         Path folder = Files.createDirectories(ArchiveFolder.of(root, CLUSTER));
         try (FileSystemDisk disk = new FileSystemDisk(root.resolve("node"));
                 SnapshotStore snapshots = SnapshotStore.open(disk, 2)) {
-            BackupWriter writer =
-                    new BackupWriter(folder, CLUSTER, Options.builder().build(), admin, snapshots, () -> false);
+            BackupWriter writer = new BackupWriter(
+                    folder, CLUSTER, Options.builder().build(), admin, snapshots, () -> 0, () -> false);
 
             snapshots.save(new LogPosition(5, 1), Configuration.EMPTY, 0, 0, out -> out.writeLong(0));
             writer.writeIfDue(0, 0);
@@ -89,8 +89,8 @@ class BackupWriterTest {
         try (FileSystemDisk disk = new FileSystemDisk(root.resolve("node"));
                 SnapshotStore snapshots = SnapshotStore.open(disk, 2)) {
             snapshots.save(new LogPosition(6, 2), Configuration.EMPTY, 0, 0, out -> out.writeLong(0));
-            BackupWriter writer =
-                    new BackupWriter(archive.folder, CLUSTER, Options.builder().build(), admin, snapshots, () -> false);
+            BackupWriter writer = new BackupWriter(
+                    archive.folder, CLUSTER, Options.builder().build(), admin, snapshots, () -> 0, () -> false);
             writer.writeIfDue(0, 0);
             assertEquals(List.of(5L), archive.backupIndexes());
             assertEquals(0, writer.age().orElseThrow().toHours());

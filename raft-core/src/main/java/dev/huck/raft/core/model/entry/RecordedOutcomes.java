@@ -17,6 +17,9 @@ public final class RecordedOutcomes {
     /** The newest record with the state's checksum. An older checksum says less, so it is not kept. */
     private @Nullable OutcomeRecord withState;
 
+    /** The term of the newest record. */
+    private long lastTerm;
+
     public RecordedOutcomes() {
         this(Long.MAX_VALUE);
     }
@@ -37,6 +40,7 @@ public final class RecordedOutcomes {
 
     private void add(OutcomeRecord record) {
         discardFrom(record.first());
+        lastTerm = record.term();
         if (record.state().length > 0 && record.last() <= maxStateIndex) {
             withState = record;
         }
@@ -88,10 +92,11 @@ public final class RecordedOutcomes {
 
     /** Returns the record of an entry, or null. A record of another entry with this index ends the records. */
     public @Nullable OutcomeRecord find(LogEntry entry) {
-        if (withState != null
-                && ((entry.index() < withState.last() && entry.term() > withState.term())
-                        || (entry.index() == withState.last() && !withState.isOfSameHistory(entry)))) {
+        if (withState != null && entry.index() == withState.last() && !withState.isOfSameHistory(entry)) {
             withState = null;
+        }
+        if (entry.term() > lastTerm) {
+            discardFrom(entry.index()); // No entry of an earlier term can follow.
         }
         Map.Entry<Long, OutcomeRecord> floor = byFirstIndex.floorEntry(entry.index());
         if (floor == null || floor.getValue().last() < entry.index()) {

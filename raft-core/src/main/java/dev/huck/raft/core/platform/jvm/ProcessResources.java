@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param disk this replica's part of the node's disk budget
  * @param replay shared by all replicas of the node
  * @param hold shared by all replicas of the node
- * @param checksumTime the time that all replicas of the node may spend on recording their states
+ * @param recordingTime the time that all replicas of the node may spend on recording their states
  * @param problems finds the problems that the node reports to the other members
  * @param checksumCost limits how often replicas compare their states
  * @param clock the time of day that the node believes
@@ -36,7 +36,7 @@ public record ProcessResources(
         ReplicaDiskUsage disk,
         StartupReplay replay,
         VersionHold hold,
-        TimeBudget checksumTime,
+        TimeBudget recordingTime,
         ProblemSources problems,
         ChecksumCost checksumCost,
         ClusterClock clock,
@@ -80,7 +80,7 @@ public record ProcessResources(
                 disk.budget().newReplica(),
                 replay,
                 hold,
-                checksumTime,
+                recordingTime,
                 problems.forReplica(),
                 checksumCost.forReplica(),
                 clock,

@@ -42,7 +42,7 @@ public final class StatePersistence {
     /** The requested snapshots that wait until the replay is verified. */
     private final List<Runnable> deferredSavers = new ArrayList<>();
     /** The index of the state with which this process has started. */
-    private long startIndex;
+    private volatile long startIndex;
 
     private volatile boolean isLogChecked;
     private volatile boolean savesAtClose;
@@ -66,7 +66,7 @@ public final class StatePersistence {
         this.machineThread = machineThread;
         this.snapshotThread = snapshotThread;
         this.isVerified = state.machine().isReplayVerified();
-        this.recordStateSoon = host.checksumTime().limit(machineThread, this::recordState);
+        this.recordStateSoon = host.recordingTime().limit(machineThread, this::recordState);
         this.outcomes = new OutcomeWriter(executor.outcomes(), env, machineThread, host.files(), isVerified);
         this.versionSnapshots = new VersionSnapshotTrigger(replicator);
         this.snapshots = new SnapshotTaker(
@@ -108,6 +108,14 @@ public final class StatePersistence {
                 outcomes.reload(); // The rebuild executes writes that only an earlier program may have executed.
             }
         }
+    }
+
+    /**
+     * Returns the index that a backup should cover, because only an earlier program may be able to replay the writes up to it; 0
+     * for none. A state on disk may be too large for a backup after each start. Thread-safe.
+     */
+    public long lastIndexOfEarlierProgram() {
+        return isVerified && state.disk() == null ? startIndex : 0;
     }
 
     boolean isVerified() {
@@ -198,7 +206,7 @@ public final class StatePersistence {
     }
 
     void commitIfDue(LogEntry entry) {
-        if (state.disk() != null && entry.index() == state.index() && maySave()) {
+        if (state.disk() != null && entry.index() == state.index() && isStateValid()) {
             snapshots.commitIfDue(entry, host.options().snapshotEveryBytes() / 2);
         }
     }
@@ -237,9 +245,11 @@ public final class StatePersistence {
     }
 
     private boolean maySave() {
-        return state.outOfServiceError() == null
-                && state.unverifiedUntil() == 0
-                && !stepPolicies.isBeforeDropEntry(state.index());
+        return isStateValid() && state.unverifiedUntil() == 0;
+    }
+
+    private boolean isStateValid() {
+        return state.outOfServiceError() == null && !stepPolicies.isBeforeDropEntry(state.index());
     }
 
     private void save(Runnable saver) {

@@ -216,8 +216,9 @@ public final class DiskStateKeeper {
      * Counts an applied entry, and returns whether the state should be committed now.
      *
      * @param maxBytes a further limit on the uncommitted bytes
+     * @param isDueByTime false if only the size of the open transaction may call for a commit
      */
-    boolean isCommitDueAfter(long entryBytes, long maxBytes) {
+    boolean isCommitDueAfter(long entryBytes, long maxBytes, boolean isDueByTime) {
         long now = nanoTime.getAsLong();
         if (uncommittedBytes == 0) {
             uncommittedSince = now;
@@ -225,7 +226,8 @@ public final class DiskStateKeeper {
         uncommittedBytes += entryBytes;
         // A commit rewrites the whole session table, so the interval grows with the size of that table.
         return uncommittedBytes >= Math.max(Math.min(MAX_UNCOMMITTED_BYTES, maxBytes), committedBytes)
-                || now - uncommittedSince >= Math.max(MAX_UNCOMMITTED_NANOS, TIMED_COMMIT_SHARE * commitNanos);
+                || (isDueByTime
+                        && now - uncommittedSince >= Math.max(MAX_UNCOMMITTED_NANOS, TIMED_COMMIT_SHARE * commitNanos));
     }
 
     /** Commits all changes, unless the state is already durable at that entry. */

@@ -154,7 +154,11 @@ public final class SnapshotTaker {
      */
     public void commitIfDue(LogEntry applied, long maxBytes) {
         DiskStateKeeper disk = state.disk();
-        if (disk != null && disk.isCommitDueAfter(LogEntryCodec.uncompressedLength(applied.payload()), maxBytes)) {
+        // The replay after a crash is below the limit on size. Only a rebuild of the whole state has to commit on the
+        // way.
+        boolean isVerified = state.unverifiedUntil() == 0;
+        if (disk != null
+                && disk.isCommitDueAfter(LogEntryCodec.uncompressedLength(applied.payload()), maxBytes, isVerified)) {
             commit(disk);
         }
     }

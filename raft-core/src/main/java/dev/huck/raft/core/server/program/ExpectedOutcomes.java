@@ -43,7 +43,7 @@ final class ExpectedOutcomes {
     }
 
     /** Returns the index of the newest checksum, which is the only one that is compared; 0 if there is none. */
-    long stateIndex() {
+    private long stateIndex() {
         long last = 0;
         for (RecordedOutcomes outcomes : byNode) {
             last = Math.max(last, outcomes.stateIndex());

@@ -180,9 +180,12 @@ public final class OutcomeTracker {
         }
     }
 
-    /** Returns the index that a replay must reach before its state may be served or saved; 0 if there is none. */
+    /**
+     * Returns the index that a verified replay must reach before its state may be served or saved; 0 if there is none. A wrong
+     * change may show only in a later result or checksum, and the previous program must then still find the right state.
+     */
     public long unverifiedUntil() {
-        return isStateChanged && earlier != null && earlier.stateIndex() > index ? earlier.stateIndex() : 0;
+        return isStateChanged && earlier != null && earlier.lastIndex() > index ? earlier.lastIndex() : 0;
     }
 
     /** Returns the last entry in which a verified machine has run a step since its state was loaded; 0 if there is none. */
