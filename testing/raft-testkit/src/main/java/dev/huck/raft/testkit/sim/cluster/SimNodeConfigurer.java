@@ -161,7 +161,9 @@ final class SimNodeConfigurer {
                 if (flip != BitFlipTarget.NONE) {
                     profile.happened(SimFaultKind.BIT_FLIP);
                 }
-                return flip;
+                // A corruption that nothing finds would keep the operator from changing the members for the rest of the
+                // run.
+                return flip == BitFlipTarget.ELSEWHERE && comparesOften() && !mixed ? BitFlipTarget.UNUSED : flip;
             }
 
             @Override

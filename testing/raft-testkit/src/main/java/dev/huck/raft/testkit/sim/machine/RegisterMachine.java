@@ -58,6 +58,8 @@ public final class RegisterMachine implements Machine {
     private final long[] values = new long[KEYS];
     /** The values as they would be without corruption. */
     private final long[] correctValues = new long[KEYS];
+    /** 0 unless it is corrupted. */
+    private long unused;
     /** Whether the result of a command was wrong. */
     private boolean hasReturnedWrongResult;
 
@@ -126,7 +128,7 @@ public final class RegisterMachine implements Machine {
 
     /** Whether the state is or was corrupted. */
     public boolean isCorrupted() {
-        return hasReturnedWrongResult || !Arrays.equals(values, correctValues);
+        return hasReturnedWrongResult || unused != 0 || !Arrays.equals(values, correctValues);
     }
 
     @Override
@@ -196,6 +198,7 @@ public final class RegisterMachine implements Machine {
         switch (flip) {
             case VALUE -> values[key] ^= bit;
             case ELSEWHERE -> values[(key + 1) % KEYS] ^= bit;
+            case UNUSED -> unused ^= bit;
             case RESULT, NONE -> {}
         }
         if (context.version() > newest) {
@@ -237,8 +240,10 @@ public final class RegisterMachine implements Machine {
     public Optional<ComparableState> comparableState() {
         long[] captured = values.clone();
         long capturedHash = hash;
+        long capturedUnused = unused;
         ComparableState state = checksum -> {
             checksum.part("hash").add(capturedHash);
+            checksum.part("unused").add(capturedUnused);
             for (int key = 0; key < KEYS; key++) {
                 checksum.part("values").add(SimRandom.mix(key) ^ captured[key]);
             }
@@ -252,12 +257,14 @@ public final class RegisterMachine implements Machine {
         long[] should = correctValues.clone();
         long mark = isCorrupted() ? CORRUPTED_MARKER : 0;
         boolean wrong = hasReturnedWrongResult;
+        long capturedUnused = unused;
         int count = applied;
         long at = position;
         long over = hash;
         Snapshot snapshot = out -> {
             out.writeLong(mark);
             out.writeBoolean(wrong);
+            out.writeLong(capturedUnused);
             write(out, captured, count, at, over);
             for (long value : should) {
                 out.writeLong(value);
@@ -282,6 +289,7 @@ public final class RegisterMachine implements Machine {
     public void restore(DataInput in) throws IOException {
         boolean wasTouched = in.readLong() == CORRUPTED_MARKER;
         hasReturnedWrongResult = in.readBoolean();
+        unused = in.readLong();
         applied = in.readInt();
         position = in.readLong();
         hash = in.readLong();

@@ -17,6 +17,8 @@ public interface StateMachineFaultInjector {
         VALUE,
         /** Corrupts another key's value, so no result is wrong until a command uses that key. */
         ELSEWHERE,
+        /** Corrupts a value that no command uses, so only a comparison of the states finds it. */
+        UNUSED,
         /** Corrupts only the command's result. */
         RESULT;
 
