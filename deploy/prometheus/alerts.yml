@@ -221,7 +221,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has found nodes with different states"
-          description: "The state machine is not deterministic, or a computer is defective. The node's log names the nodes."
+          description: "A program has changed, the state machine is not deterministic, or a computer is defective. RAFT HEALTH and the node's log name the nodes."
 
       - alert: HuckMachineFailed
         expr: increase(huck_machine_failures_total[1h]) > 0 or increase(huck_group_machine_failures_total[1h]) > 0
