@@ -38,6 +38,7 @@ public final class ServerWiring implements ConnectedClients {
     private static final Logger LOG = EngineLogger.of(ServerWiring.class);
 
     private final @Nullable String objectionToUsers;
+    private final AuthenticationUserTable users = new AuthenticationUserTable();
     private final ReplicatedState state;
     private final SharedConnectionContext context;
     private final StateMachineRunner runner;
@@ -64,7 +65,6 @@ public final class ServerWiring implements ConnectedClients {
         Options options = host.options();
         this.objectionToUsers = env.objectionToUsers();
         this.state = new ReplicatedState(machines, snapshots, this::now, host.clock()::agreedNanos);
-        AuthenticationUserTable users = new AuthenticationUserTable();
         Authenticator inherited = group.sharedAuthenticator();
         AclLog denials = inherited == null ? new AclLog() : inherited.log();
         Authenticator own = new Authenticator(options.password(), users::get, env::nanoTime, env::wallNanos, denials);
@@ -181,7 +181,7 @@ public final class ServerWiring implements ConnectedClients {
     public void recheckPermissions() {
         context.connections().recheckPermissions();
         context.group().onUsersChanged();
-        if (objectionToUsers != null) {
+        if (objectionToUsers != null && !users.get().users().isEmpty()) {
             // The users come from another node or from existing data, and a committed entry can't be refused.
             LOG.warn("this cluster has users, but {}", objectionToUsers);
         }
