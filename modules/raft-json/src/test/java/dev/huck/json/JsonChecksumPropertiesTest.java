@@ -108,7 +108,7 @@ class JsonChecksumPropertiesTest {
 
     /** Builds a state from numbers, so that a changed number or two swapped ones give a similar state. */
     private static final class Builder {
-        private static final double[] WEIGHTS = {0.0, -0.0, Double.NaN, 2e23};
+        private static final double[] WEIGHTS = {0.0, -0.0, Double.NaN, Double.parseDouble("2e23")};
         private static final @Nullable String[] TEXTS = {null, "", "\ud83d", "\ud83e"};
         private static final String[] PRICES = {"1", "1.0", "1.00", "1E+3"};
 

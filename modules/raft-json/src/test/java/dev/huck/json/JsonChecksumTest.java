@@ -174,8 +174,11 @@ class JsonChecksumTest {
             heap.addAll(List.of(5, 3, 4, 1, 2));
             Bird shared = new Bird();
             animals.addAll(List.of(shared, new Animal(), shared));
-            numbers.addAll(List.of(1, 2L, 0.1f, -0.0, 2e23, new BigDecimal("1.10"), BigInteger.TEN.pow(30)));
-            nested.put(2e23, new HashMap<>(Map.of(DayOfWeek.MONDAY, "\ud83d", DayOfWeek.FRIDAY, "")));
+            numbers.addAll(List.of(
+                    1, 2L, 0.1f, -0.0, Double.parseDouble("2e23"), new BigDecimal("1.10"), BigInteger.TEN.pow(30)));
+            nested.put(
+                    Double.parseDouble("2e23"),
+                    new HashMap<>(Map.of(DayOfWeek.MONDAY, "\ud83d", DayOfWeek.FRIDAY, "")));
             readOnly = Set.of("a", "b", "c");
             time = Optional.of(ZonedDateTime.parse("2020-10-25T02:30+01:00[Europe/Berlin]"));
             bytes = new byte[] {1, -1};

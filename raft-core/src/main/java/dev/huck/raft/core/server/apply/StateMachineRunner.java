@@ -5,6 +5,7 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.VersionRange;
@@ -324,7 +325,12 @@ public final class StateMachineRunner implements ReplicatedMachine {
         inbox.execute(() -> {
             for (int i = 0; i < committed.size(); i++) {
                 try {
+                    Machine before = state.machine();
                     parts.entries.apply(committed.get(i), operations.get(i));
+                    if (state.machine() != before) {
+                        // An entry that raises the version may replace the instance, which then has no key listener.
+                        parts.keyTracker.onStateReplaced();
+                    }
                     parts.persistence.checkVersion();
                 } catch (IncompatibleProgramException e) {
                     parts.health.stopForProgram(e);
