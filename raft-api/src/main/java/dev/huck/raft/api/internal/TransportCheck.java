@@ -89,7 +89,9 @@ public final class TransportCheck {
     }
 
     private void checkAddress(String address) {
-        if (reach(address) != Reach.NETWORK || options.insecure()) {
+        // A released transport may have authentication of its own, and its program must keep starting. It gets a
+        // warning.
+        if (declared == null || reach(address) != Reach.NETWORK || options.insecure()) {
             return;
         }
         // The usual advice would name options that this transport can't have.
@@ -137,6 +139,11 @@ public final class TransportCheck {
         Reach reach = reach(address);
         if (reach == Reach.NETWORK && lacks(SecurityOption.CLIENT_LIMITS)) {
             warnings.add(this + " does not limit clients, so whoever reaches " + address + " can exhaust this node");
+        }
+        if (reach == Reach.NETWORK && !Exposure.missing(options).isEmpty()) {
+            warnings.add(
+                    "THIS NODE LISTENS ON " + address + " WITHOUT AUTHENTICATION, so anyone who can reach the port may"
+                            + " read and change everything; " + Exposure.missing(options) + "; or listen on loopback");
         }
         if (reach == Reach.UNKNOWN && !Exposure.missing(options).isEmpty()) {
             warnings.add("this node lacks authentication, and can't tell whether other machines can reach '" + address

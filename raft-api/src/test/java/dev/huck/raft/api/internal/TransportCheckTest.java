@@ -115,11 +115,12 @@ class TransportCheckTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0.0.0.0:0", "[::]:0", "192.0.2.1:7481"})
-    void everyTransportNeedsAuthenticationBeyondLoopback(String address) throws IOException {
+    void declaringTransportNeedsAuthenticationBeyondLoopbackAndAnyOtherCausesAWarning(String address)
+            throws IOException {
         String refusal = "ERR refusing to listen on " + address + " without authentication: ";
         Options.Builder exposed = Options.builder().address(address);
         assertRefused(refusal, ALL, exposed);
-        assertRefused(refusal, null, exposed);
+        assertContains("LISTENS ON " + address + " WITHOUT AUTHENTICATION", open(null, exposed));
         assertRefused("can't authenticate clients", Set.of(), exposed);
         assertEquals(List.of(), open(ALL, Options.builder().address(address).insecure(true)));
 
@@ -159,7 +160,7 @@ class TransportCheckTest {
         boundInstead = "0.0.0.0:7481";
         assertThrows(
                 HuckException.StartFailed.class,
-                () -> open(null, Options.builder().address(":7481")));
-        assertEquals(List.of("open :7481", "address", "close"), events);
+                () -> open(ALL, Options.builder().address(":7481")));
+        assertEquals(List.of("open 127.0.0.1:7481", "address", "close"), events);
     }
 }
