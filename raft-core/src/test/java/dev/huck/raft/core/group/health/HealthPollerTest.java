@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the poller of the node {@code a}. The members' addresses equal their ids. */
 class HealthPollerTest {
     private static final long MILLI = 1_000_000;
+    private static final long RUN = 42;
     private static final List<String> NODES = List.of("a", "b", "c");
 
     private final ManualEventThread thread = new ManualEventThread();
@@ -46,6 +47,8 @@ class HealthPollerTest {
     /** What the nodes reply; a node without an entry does not. */
     private final Map<String, List<ReplicaState>> states = new HashMap<>();
 
+    private final VersionHold hold =
+            new VersionHold(Options.builder().holdVersion(true).build());
     private final Set<String> older = new HashSet<>();
     private final List<ClusterHealth> results = new ArrayList<>();
     private GroupDirectory directory = GroupDirectory.EMPTY;
@@ -90,12 +93,12 @@ class HealthPollerTest {
 
         @Override
         public long run() {
-            return 0;
+            return RUN;
         }
 
         @Override
         public VersionHold hold() {
-            return new VersionHold(Options.builder().build());
+            return hold;
         }
 
         @Override
@@ -282,6 +285,20 @@ class HealthPollerTest {
         NodeAttributes east = new NodeAttributes("east", 1, false);
         useGroupOn(List.of("a", "c"), Map.of("a", east, "b", east, "c", new NodeAttributes("west", 1, false)));
         assertEquals(List.of("default"), poll().groupsWith(Problem.NOT_SPREAD));
+    }
+
+    @Test
+    void releaseThatWasMeantForAnEarlierProcessLeavesTheHold() {
+        release(RUN - 1);
+        assertEquals(VersionHold.Reason.UNTIL_RAISED, hold.reason());
+        release(RUN);
+        assertEquals(VersionHold.Reason.NONE, hold.reason());
+    }
+
+    private void release(long run) {
+        poller.received(
+                new HealthFrame(7, HealthFrame.Type.RELEASE_REQUEST, run, 'b', "b", null, NodeReport.EMPTY).encode());
+        thread.run();
     }
 
     @Test
