@@ -95,7 +95,8 @@ class ServiceHeldUpgradeTest {
             assertEquals(2, raised.inUse());
             assertFalse(raised.isHeld());
             groups.forEach(name -> cluster.group(name).as(New.class).ban("tea"));
-            assertThrows(HuckException.StartFailed.class, () -> restartEach(cluster, false));
+            isNew = false;
+            assertThrows(HuckException.StartFailed.class, () -> cluster.restart(0));
         }
     }
 
