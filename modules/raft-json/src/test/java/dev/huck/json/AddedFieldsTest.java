@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Machine;
@@ -58,7 +59,7 @@ class AddedFieldsTest {
             long sold;
         }
 
-        record Sale(String item) {}
+        record Sale(int number) {}
 
         final Map<String, Stock> stock = new TreeMap<>();
         final Map<Sale, Long> sales = new HashMap<>();
@@ -66,7 +67,7 @@ class AddedFieldsTest {
         @Override
         public void sell(String item) {
             stock.computeIfAbsent(item, none -> new Stock()).sold++;
-            sales.put(new Sale(item), 1L);
+            sales.put(new Sale(sales.size()), 1L);
         }
     }
 
@@ -79,7 +80,7 @@ class AddedFieldsTest {
             long left = 10;
         }
 
-        record Sale(String item, @Since(2) int length) {}
+        record Sale(int number, @Since(2) int length) {}
 
         final Map<String, Stock> stock = new TreeMap<>();
         final Map<Sale, Long> sales = new HashMap<>();
@@ -98,7 +99,7 @@ class AddedFieldsTest {
             Stock sold = stock.computeIfAbsent(item, none -> new Stock());
             sold.sold++;
             sold.left--;
-            sales.put(new Sale(item, item.length()), 1L);
+            sales.put(new Sale(sales.size(), item.length()), 1L);
             count++;
             items.add(item);
         }
@@ -164,6 +165,18 @@ class AddedFieldsTest {
         after.sell("tea");
         assertArrayEquals(snapshot(oldNode), snapshot(newNode));
         assertEquals(checksum(oldNode).values(), checksum(newNode).values());
+    }
+
+    @Test
+    void keysThatDifferOnlyInANewComponentAreNoticedAndNotMerged() {
+        Old before = new Old();
+        New after = new New();
+        Machine oldNode = inVersion(1, before);
+        Machine newNode = inVersion(1, after);
+        before.sales.put(new Old.Sale(1), 1L);
+        after.sales.putAll(Map.of(new New.Sale(1, 0), 1L, new New.Sale(1, 3), 1L));
+        assertEquals(Optional.of("sales"), checksum(oldNode).firstDifference(checksum(newNode)));
+        assertThrows(IOException.class, () -> snapshot(newNode));
     }
 
     @Test
