@@ -1,6 +1,7 @@
 package dev.huck.bench.parts;
 
 import dev.huck.bench.baseline.ScratchFolder;
+import dev.huck.raft.api.StateChecksum;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.platform.jvm.FileSystemDisk;
@@ -14,7 +15,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** Measures saving a snapshot of the Redis clone's data: capture, writing with checksums, sync and publication. */
+/** Measures saving a snapshot of the Redis clone's data: capture, writing with checksums, sync and publication. Also measures the checksum for a comparison. */
 @State(Scope.Thread)
 public class SnapshotBenchmark {
     private final StateMachineHarness replica = new StateMachineHarness();
@@ -38,6 +39,13 @@ public class SnapshotBenchmark {
     public long save() throws IOException {
         return files.save(new LogPosition(++index, 1), Configuration.EMPTY, 0, 0, replica.capture())
                 .length();
+    }
+
+    /** Computes the checksum that replicas compare; the cost is reported per key. */
+    @Benchmark
+    @OperationsPerInvocation(SetCommandWorkload.KEYS)
+    public StateChecksum checksum() {
+        return replica.checksum();
     }
 
     /** Closes and deletes the snapshot files. */

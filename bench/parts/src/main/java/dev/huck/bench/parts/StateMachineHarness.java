@@ -5,6 +5,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadHandler;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.StateChecksum;
 import dev.huck.raft.api.internal.SharedBudget;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
@@ -91,6 +92,10 @@ final class StateMachineHarness {
 
     Snapshot capture() {
         return machine.snapshot();
+    }
+
+    StateChecksum checksum() {
+        return StateChecksum.of(machine.comparableState().orElseThrow());
     }
 
     /** Returns the digest of all applied entries and their results. */
