@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.huck.harness.Await;
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.Engine;
+import dev.huck.harness.Layout;
 import dev.huck.harness.NodeProcess;
+import dev.huck.harness.StateComparisons;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -42,6 +44,7 @@ class CoordinatorRollingUpgradeIT {
                         .start();
                 cluster.awaitVoters(voters);
             }
+            SampleData.COORDINATOR.writeWithSnapshots(cluster.nodes(), Layout.ONE_GROUP, release);
             ContendedLock lock = new ContendedLock(first);
             first.askWithRetry("BLOB", "PUT", "/registered", "address", "SESSION", lock.session(0));
 
@@ -49,6 +52,7 @@ class CoordinatorRollingUpgradeIT {
                 assertEquals(0, upgraded.terminate(), upgraded.stderr());
                 upgraded.useCurrentBuild().start();
                 cluster.awaitCaughtUp();
+                SampleData.COORDINATOR.write(upgraded, Layout.ONE_GROUP, "at" + upgraded.port(), release.isNewest());
                 for (NodeProcess leader : cluster.nodes()) {
                     RollingUpgradeIT.transferLeadership(cluster, leader);
                     lock.passToWaiter(cluster.others(leader).get(0));
@@ -60,6 +64,7 @@ class CoordinatorRollingUpgradeIT {
             assertInstanceOf(List.class, first.askWithRetry("KEY", "GET", "/registered"));
             assertInstanceOf(Long.class, first.askWithRetry("SESSION", "CLOSE", lock.session(0)));
             assertNull(first.askWithRetry("KEY", "GET", "/registered"));
+            StateComparisons.assertNoAlarm(cluster);
         }
     }
 

@@ -12,6 +12,7 @@ import dev.huck.harness.Engine;
 import dev.huck.harness.Layout;
 import dev.huck.harness.NodeProcess;
 import dev.huck.harness.RespTestClient;
+import dev.huck.harness.StateComparisons;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Upgrades a released cluster with {@code --protocol-max} or {@code --hold-version}, and then joins, readmits, moves, backs up and restores. The versions
  * in use must stay, and the release must be able to take over every directory and the backup.
+ * After a last upgrade, the replicas must have equal states.
  */
 @Tag("long")
 class HeldRollingUpgradeIT {
@@ -126,6 +128,13 @@ class HeldRollingUpgradeIT {
             RollingUpgradeIT.transferLeadership(cluster, d);
             assertHasLastWrite(d);
             assertEquals(4, cluster.alive().size());
+
+            for (NodeProcess node : cluster.nodes()) {
+                assertEquals(0, node.terminate(), node.stderr());
+                node.useCurrentBuild().start();
+                cluster.awaitCaughtUp();
+            }
+            StateComparisons.assertNoAlarm(cluster);
         }
 
         String source = (hasGroups ? backup : backup.resolve("default.backup")).toString();
@@ -174,6 +183,7 @@ class HeldRollingUpgradeIT {
             assertNotEquals(machineVersion, RollingUpgradeIT.config(a, group, "machine"), group);
         }
         assertHasLastWrite(b);
+        StateComparisons.assertNoAlarm(cluster);
         Await.until("the audit line", () -> a.stderr().matches("(?is).*audit.*raft version raise.*"));
     }
 

@@ -10,6 +10,7 @@ import dev.huck.harness.KeyAssertions;
 import dev.huck.harness.Layout;
 import dev.huck.harness.NodeProcess;
 import dev.huck.harness.RespTestClient;
+import dev.huck.harness.StateComparisons;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,7 +24,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Upgrades released nodes one by one under a write load, downgrades one again, and then ends the upgrade. No acknowledged write may be lost, and every group must reach the newest versions.
+ * Upgrades released nodes one by one under a write load, downgrades one again, and then ends the upgrade. No acknowledged write may be lost, and every group must reach the newest versions
+ * with equal states.
  */
 class RollingUpgradeIT {
     private static final long NEWEST_PROTOCOL = 6;
@@ -62,6 +64,7 @@ class RollingUpgradeIT {
                 cluster.awaitVoters(voters);
             }
             layout.awaitGroups(cluster);
+            SampleData.CLONE.writeWithSnapshots(cluster.nodes(), layout, release);
             try (BackgroundKeyWriter writer = new BackgroundKeyWriter("live:", cluster::nodes, layout)) {
                 writer.awaitAcknowledgedSince(System.nanoTime());
                 String protocol = release.property("protocol");
@@ -72,6 +75,7 @@ class RollingUpgradeIT {
                     assertEquals(protocol, String.valueOf(config(first, group, "protocol")), group);
                 }
                 restart(cluster, first.program(released).withoutOption("--protocol-max"), writer);
+                SampleData.CLONE.write(first, layout, "mixed", release.isNewest());
                 restart(cluster, first.useCurrentBuild(), writer);
                 for (NodeProcess node : cluster.others(first)) {
                     restart(cluster, node.withoutOption("--protocol-max"), writer);
@@ -79,6 +83,8 @@ class RollingUpgradeIT {
                 awaitNewestVersions(first, layout);
                 writer.stop();
                 KeyAssertions.assertHasKeys(cluster.awaitLeader(), writer);
+                SampleData.CLONE.write(first, layout, "upgraded", true);
+                StateComparisons.assertNoAlarm(cluster);
             }
         }
     }

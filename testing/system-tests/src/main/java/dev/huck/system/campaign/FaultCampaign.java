@@ -1,6 +1,7 @@
 package dev.huck.system.campaign;
 
 import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.StateComparisons;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -95,6 +96,11 @@ final class FaultCampaign implements FaultCycleRunner<FaultCycleResult> {
     @Override
     public List<String> changedKeys() throws Exception {
         return cycles.changedKeys();
+    }
+
+    @Override
+    public List<String> divergences() throws IOException {
+        return StateComparisons.alarms(cluster);
     }
 
     @Override

@@ -79,7 +79,7 @@ public final class FaultCampaignOptions {
                     done.add(parse.apply(line.substring(0, line.length() - suffix.length())));
                 }
             }
-            List<String> changedKeys = List.of();
+            List<String> finalViolations = new ArrayList<>();
             if (done.size() < cycles) {
                 ShutdownCleanup shutdown = new ShutdownCleanup();
                 try (shutdown;
@@ -95,13 +95,17 @@ public final class FaultCampaignOptions {
                         System.out.println(result);
                     }
                     if (runner.isHealthy()) {
-                        changedKeys = runner.changedKeys();
-                        changedKeys.forEach(key -> System.out.println("  changed after its cycle: " + key));
+                        runner.changedKeys().forEach(key -> finalViolations.add("changed after its cycle: " + key));
+                        finalViolations.addAll(runner.divergences());
+                        finalViolations.forEach(violation -> System.out.println("  " + violation));
                     }
                 }
             }
             System.out.println(summary.apply(done));
-            return changedKeys.isEmpty() && done.stream().mapToLong(violations).sum() == 0 ? 0 : 1;
+            return finalViolations.isEmpty()
+                            && done.stream().mapToLong(violations).sum() == 0
+                    ? 0
+                    : 1;
         }
     }
 }

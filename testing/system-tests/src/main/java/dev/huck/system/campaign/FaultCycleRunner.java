@@ -26,6 +26,11 @@ public interface FaultCycleRunner<R> extends AutoCloseable {
     /** Returns the keys whose values have changed since the end of the cycle that wrote them. */
     List<String> changedKeys() throws Exception;
 
+    /** Compares the states of the replicas, if there are any, and returns each difference that the cluster has ever found. */
+    default List<String> divergences() throws IOException {
+        return List.of();
+    }
+
     @Override
     void close() throws IOException;
 }

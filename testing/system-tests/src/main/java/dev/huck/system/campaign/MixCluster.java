@@ -81,6 +81,16 @@ final class MixCluster implements AutoCloseable {
         grow();
     }
 
+    /** Restarts the nodes of a cluster with held versions, so that it uses the newest. */
+    void endHold() throws Exception {
+        if (mix.heldProtocol() != 0) {
+            for (NodeProcess node : cluster.nodes()) {
+                node.terminate();
+                awaitReady(node.withoutOption("--protocol-max").start());
+            }
+        }
+    }
+
     private void grow() throws Exception {
         cluster.growOneByOne(mix.nodes());
         if (mix.shards() > 0) {

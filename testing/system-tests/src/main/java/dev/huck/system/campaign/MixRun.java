@@ -2,6 +2,7 @@ package dev.huck.system.campaign;
 
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.NodeProcess;
+import dev.huck.harness.StateComparisons;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -72,6 +73,10 @@ final class MixRun {
                 journal.attempt("switch", followers::switchOver);
             }
             journal.attempt("end", new StatusChecker(servers.processes(), journal)::awaitClean);
+            journal.attempt("comparison", () -> {
+                servers.endHold();
+                StateComparisons.alarms(servers.processes()).forEach(journal::violation);
+            });
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.huck.system.crash;
 
+import dev.huck.harness.StateComparisons;
 import dev.huck.raft.api.Durability;
 import dev.huck.system.campaign.FaultCycle;
 import dev.huck.system.campaign.FaultCycleRunner;
@@ -131,6 +132,11 @@ final class ClusterCrashRunner implements FaultCycleRunner<CrashCycleMetrics> {
         return kinds.contains(CrashKind.POWER_ALL) && durability != Durability.HIGH
                 ? List.of()
                 : finalValues.changedKeys(cluster.nodes());
+    }
+
+    @Override
+    public List<String> divergences() throws IOException {
+        return StateComparisons.alarms(cluster.nodes());
     }
 
     @Override

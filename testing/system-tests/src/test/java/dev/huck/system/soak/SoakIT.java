@@ -9,6 +9,7 @@ import dev.huck.harness.BackgroundProgram;
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.NodeProcess;
 import dev.huck.harness.RespTestClient;
+import dev.huck.harness.StateComparisons;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs five nodes with shards, zones, backups and a standby under load, while nodes are killed and paused and shards move.
- * Nothing may be lost, and the nodes that never restart may not accumulate resources.
+ * Nothing may be lost, no replica may differ, and the nodes that never restart may not accumulate resources.
  */
 @Tag("long")
 class SoakIT {
@@ -84,6 +85,7 @@ class SoakIT {
                         "the standby to have every increment",
                         () -> counters.equals(SoakLoad.counters(standby.nodes().get(0))));
             }
+            StateComparisons.assertNoAlarm(cluster);
             for (NodeProcess node : cluster.nodes()) {
                 assertFalse(node.stderr().contains("\tat "), node.stderr());
                 assertEquals(0, node.terminate(), node.stderr());
