@@ -22,7 +22,8 @@ public final class DeterminismCheck {
     /** Reads run on one node only, so a read that changes the state makes the nodes differ. */
     public static final String READ_HINT = "; does a read change the state, or is a write not deterministic?";
 
-    private static final String CHECKSUM_HINT =
+    /** Follows the report of checksums that differ although the snapshots are equal. */
+    public static final String CHECKSUM_HINT =
             "; comparableState must leave out what may differ between correct replicas, and a snapshot must have the rest";
 
     private static final int MAX_SHOWN_CHARS = 120;

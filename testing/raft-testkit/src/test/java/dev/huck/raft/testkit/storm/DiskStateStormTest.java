@@ -43,7 +43,8 @@ class DiskStateStormTest {
         "ROLLBACK_KEEPS_CHANGES, after rollback",
         "CLEAR_KEEPS_DATA, after clear",
         "SNAPSHOT_READS_LIVE_DATA, not read live data",
-        "RESTORE_READS_TOO_MUCH, restore throws java.io.EOFException"
+        "RESTORE_READS_TOO_MUCH, restore throws java.io.EOFException",
+        "CHECKSUM_INCLUDES_THE_FOLDER, has another checksum of 'folder'"
     })
     void stormNamesTheMistakeOfAStore(Mistake mistake, String expected) {
         StormFailure failure = assertThrows(StormFailure.class, storm(mistake).seeds(10)::run);

@@ -4,6 +4,7 @@ import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommitPoint;
+import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Reply;
@@ -37,7 +38,8 @@ final class WordCountStore implements Machine, DiskState {
         ROLLBACK_KEEPS_CHANGES,
         CLEAR_KEEPS_DATA,
         SNAPSHOT_READS_LIVE_DATA,
-        RESTORE_READS_TOO_MUCH
+        RESTORE_READS_TOO_MUCH,
+        CHECKSUM_INCLUDES_THE_FOLDER
     }
 
     private final Mistake mistake;
@@ -155,6 +157,15 @@ final class WordCountStore implements Machine, DiskState {
     public Snapshot snapshot() {
         Map<String, Long> captured = mistake == Mistake.SNAPSHOT_READS_LIVE_DATA ? counts : new TreeMap<>(counts);
         return out -> write(captured, out);
+    }
+
+    @Override
+    public Optional<ComparableState> comparableState() {
+        return Optional.of(
+                mistake == Mistake.CHECKSUM_INCLUDES_THE_FOLDER
+                        ? ComparableState.blocking(
+                                checksum -> checksum.part("folder").add(String.valueOf(folder)))
+                        : ComparableState.of(snapshot()));
     }
 
     @Override

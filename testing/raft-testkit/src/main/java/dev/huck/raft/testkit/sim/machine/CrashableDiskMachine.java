@@ -1,10 +1,12 @@
 package dev.huck.raft.testkit.sim.machine;
 
 import dev.huck.raft.api.CommitPoint;
+import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.ForwardingMachine;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.StateChecksum;
 import dev.huck.raft.testkit.check.DiskStateUseCheck;
 import dev.huck.raft.testkit.sim.world.IoCrashInjector;
 import dev.huck.raft.testkit.sim.world.SimIoModel;
@@ -230,6 +232,29 @@ public final class CrashableDiskMachine extends ForwardingMachine implements Dis
             }
         };
         return captured.isBlocking() ? Snapshot.blocking(checked) : checked;
+    }
+
+    @Override
+    public Optional<ComparableState> comparableState() {
+        return store.comparableState().map(captured -> {
+            use.capturing(true);
+            return new ComparableState() {
+                private boolean isDiscarded;
+
+                @Override
+                public void addTo(StateChecksum checksum) throws IOException {
+                    use.writingSnapshot(isDiscarded);
+                    captured.addTo(checksum);
+                }
+
+                @Override
+                public void discard() {
+                    use.discardingSnapshot(isDiscarded);
+                    isDiscarded = true;
+                    captured.discard();
+                }
+            };
+        });
     }
 
     @Override

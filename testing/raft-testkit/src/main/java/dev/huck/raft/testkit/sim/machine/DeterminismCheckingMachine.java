@@ -148,6 +148,11 @@ public final class DeterminismCheckingMachine extends ForwardingMachine {
         agreement.restored(nodeName, at, checksum, checksum(copy));
     }
 
+    /** Returns the checksum of the current state, which has no parts if the state machine offers none. */
+    StateChecksum checksum() {
+        return checksum(delegate());
+    }
+
     private static StateChecksum checksum(Machine of) {
         return of.comparableState().map(StateChecksum::of).orElseGet(StateChecksum::new);
     }

@@ -1,9 +1,11 @@
 package dev.huck.raft.testkit.sim.machine;
 
 import dev.huck.raft.api.CommitPoint;
+import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.StateChecksum;
 import dev.huck.raft.testkit.check.DeterminismCheck;
 import dev.huck.raft.testkit.log.disk.DirectoryTrees;
 import dev.huck.raft.testkit.sim.world.SimProcess;
@@ -16,6 +18,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -28,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * {@link DiskState}. The host's next process continues from a copy of the folder that is taken at the moment of the
  * crash, before the store is closed.
  *
- * <p>States are compared by the checksums of their snapshots. As in a real node, at most one snapshot is open.
+ * <p>States are compared by their snapshots and their comparable states, unless the node has captured one of these.
  */
 final class UserStore implements CrashableStore {
     private static final CommitPoint EMPTY = CommitPoint.of(0, new byte[0]);
@@ -48,8 +52,8 @@ final class UserStore implements CrashableStore {
     private boolean isImageTaken;
 
     private boolean isRestored;
-    /** The snapshot that the node has captured and not discarded. */
-    private @Nullable Snapshot captured;
+    /** Discards each snapshot or comparable state that the node has captured and not discarded. */
+    private final List<Runnable> captured = new ArrayList<>();
     /** A snapshot of the last commit, which is read only after further commands. */
     private @Nullable Snapshot delayed;
 
@@ -60,6 +64,7 @@ final class UserStore implements CrashableStore {
         private final long position;
         private @Nullable String firstNode;
         private long checksum;
+        private StateChecksum parts = new StateChecksum();
 
         private CommittedState(long position) {
             this.position = position;
@@ -184,7 +189,7 @@ final class UserStore implements CrashableStore {
         if (snapshot.isDisabled()) {
             return snapshot;
         }
-        captured = snapshot;
+        Runnable discard = track(snapshot::discard);
         Snapshot tracked = new Snapshot() {
             @Override
             public void writeTo(DataOutput out) throws IOException {
@@ -193,38 +198,72 @@ final class UserStore implements CrashableStore {
 
             @Override
             public void discard() {
-                discardCaptured();
+                discard.run();
             }
         };
         return snapshot.isBlocking() ? Snapshot.blocking(tracked) : tracked;
     }
 
+    @Override
+    public Optional<ComparableState> comparableState() {
+        checkDelayedSnapshot();
+        return machine.comparableState().map(state -> {
+            Runnable discard = track(state::discard);
+            return new ComparableState() {
+                @Override
+                public void addTo(StateChecksum checksum) throws IOException {
+                    state.addTo(checksum);
+                }
+
+                @Override
+                public void discard() {
+                    discard.run();
+                }
+            };
+        });
+    }
+
+    /** Returns an action that discards a capture, unless the end of the process has done that. */
+    private Runnable track(Runnable discard) {
+        captured.add(discard);
+        return () -> {
+            if (captured.remove(discard)) {
+                discard.run();
+            }
+        };
+    }
+
     private void discardCaptured() {
-        if (captured != null) {
-            captured.discard();
-            captured = null;
-        }
+        captured.forEach(Runnable::run);
+        captured.clear();
     }
 
     /** Compares the current state, which must be committed, with the first state at the same index. */
     private void compare(long index, CommittedState expected, String when) {
-        Snapshot snapshot = comparesStates && captured == null ? store.snapshot() : Snapshot.disabled();
+        Snapshot snapshot = comparesStates && captured.isEmpty() ? store.snapshot() : Snapshot.disabled();
         if (snapshot.isDisabled()) {
             return;
         }
         long checksum = consume(snapshot);
+        StateChecksum parts = machine.checksum();
+        String where = index == FINAL.index() ? "at the end" : "at index " + index;
         if (expected.firstNode == null) {
             expected.firstNode = name();
             expected.checksum = checksum;
+            expected.parts = parts;
         } else if (checksum != expected.checksum) {
-            String where = index == FINAL.index() ? "at the end" : "at index " + index;
             violated(DeterminismCheck.OTHER_DISK_STATE + expected.firstNode + " had " + where + ", " + when);
+        } else {
+            expected.parts
+                    .firstDifference(parts)
+                    .ifPresent(part -> violated("has another checksum of '" + part + "' than " + expected.firstNode
+                            + " had " + where + DeterminismCheck.CHECKSUM_HINT));
         }
         delayedChecksum = checksum;
     }
 
     private void delaySnapshot() {
-        Snapshot snapshot = comparesStates && captured == null ? store.snapshot() : Snapshot.disabled();
+        Snapshot snapshot = comparesStates && captured.isEmpty() ? store.snapshot() : Snapshot.disabled();
         if (snapshot.isDisabled() || snapshot.isBlocking()) {
             snapshot.discard();
         } else {
