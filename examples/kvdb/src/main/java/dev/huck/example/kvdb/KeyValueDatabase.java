@@ -9,6 +9,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.CommitPoint;
+import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadContext;
@@ -253,6 +254,12 @@ public final class KeyValueDatabase implements Machine, DiskState {
     @Override
     public Snapshot snapshot() {
         return store.snapshot();
+    }
+
+    /** Lets the replicas compare their states. The node commits first, and equal entries give equal snapshots. */
+    @Override
+    public Optional<ComparableState> comparableState() {
+        return Optional.of(ComparableState.of(snapshot()));
     }
 
     @Override
