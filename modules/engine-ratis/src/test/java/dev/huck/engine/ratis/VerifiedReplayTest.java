@@ -13,6 +13,7 @@ import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.ComparableState;
+import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.ForwardingMachine;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
@@ -27,6 +28,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -175,14 +179,31 @@ class VerifiedReplayTest {
         }
 
         @Test
-        void replayIsNotSavedBeforeItsChecksumIsCompared() {
+        void replayIsNeitherSavedNorReadBeforeItsChecksumIsCompared() {
             cluster.start(0, original);
             for (int i = 0; i < 12; i++) {
                 cluster.send(0, "pay", "x".repeat(900_000));
             }
             awaitChecksum();
             kill(0);
-            assertRefused(dearer, options -> options.snapshotEveryBytes(1 << 20), OTHER_FEES);
+            CompletableFuture<Client> reader = new CompletableFuture<>();
+            List<CompletionStage<Result>> reads = new CopyOnWriteArrayList<>();
+            Supplier<Machine> readInItsReplay = () -> new ForwardingMachine(dearer.get()) {
+                @Override
+                public void command(Applier applier, Command command) {
+                    if (command.name().equals("pay")) {
+                        reads.add(reader.join().send(Consistency.LOW, Command.of("report")));
+                    }
+                    super.command(applier, command);
+                }
+            };
+            reader.complete(cluster.open(0, readInItsReplay, options -> options.snapshotEveryBytes(1 << 20))
+                    .client());
+            assertTrue(cluster.awaitFailure(0).contains(OTHER_FEES));
+            assertTrue(reads.get(0)
+                    .handle((reply, stop) -> stop != null || reply.isError())
+                    .toCompletableFuture()
+                    .join());
             assertEquals(List.of(), snapshots());
             assertStartsWith(original, "[] 60");
         }
