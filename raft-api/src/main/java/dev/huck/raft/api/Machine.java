@@ -76,7 +76,8 @@ public interface Machine extends RedisHooks {
 
     /**
      * Whether the node makes sure that a changed program does not change what earlier writes have done. The node then takes a
-     * snapshot when it stops, and a replay must give each accepted write the result that the write had the first time. That
+     * snapshot when it stops, and a replay must give each accepted write the result that the write had the first time, and
+     * leave the same {@link #comparableState}. A new member starts from a fresh snapshot. That
      * suits a state whose snapshot is written within seconds. Called on a new instance.
      *
      * @return false, the default, if a replay must only accept and refuse the same writes
