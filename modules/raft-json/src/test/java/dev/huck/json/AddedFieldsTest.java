@@ -16,6 +16,7 @@ import dev.huck.raft.api.StateChecksum;
 import dev.huck.raft.api.VersionAware;
 import dev.huck.raft.api.Write;
 import dev.huck.raft.testkit.cluster.TestCluster;
+import dev.huck.raft.testkit.storm.Storm;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -260,6 +261,18 @@ class AddedFieldsTest {
                             + " into use: remove its @Since.",
                     conflicts(each, new NestedWithVersion()));
         }
+    }
+
+    /** In this seed, the cluster uses version 1 for a while. */
+    @Test
+    @Tag("ci")
+    void aStormRaisesNoFalseAlarmForInitialValues() {
+        Storm.of(AddedFieldsTest::newProgram)
+                .calls(Till.class, (till, random) -> till.sell("item " + random.nextInt(5)))
+                .from(6)
+                .seeds(1)
+                .withoutReloadingClasses()
+                .run();
     }
 
     private static void awaitVersion2(Till till) {

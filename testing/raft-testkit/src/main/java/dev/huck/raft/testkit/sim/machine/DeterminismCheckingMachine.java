@@ -15,6 +15,7 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Responder;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.StateChecksum;
+import dev.huck.raft.api.VersionAware;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
 import dev.huck.raft.testkit.check.DeterminismCheck;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Wraps a user's state machine, and compares every write's result and, periodically, the state with the other replicas.
  */
-public final class DeterminismCheckingMachine extends ForwardingMachine {
+public final class DeterminismCheckingMachine extends ForwardingMachine implements VersionAware {
     private final String nodeName;
     private final Supplier<? extends Machine> fresh;
     private final DeterminismCheck agreement;
@@ -43,6 +44,8 @@ public final class DeterminismCheckingMachine extends ForwardingMachine {
     private long position;
     /** The position of the command that ran last, which need not be the highest position. */
     private long current;
+    /** The version in use, which a restored copy needs too; 0 until the node has told it. */
+    private int version;
 
     /**
      * @param nodeName the node's name
@@ -62,6 +65,26 @@ public final class DeterminismCheckingMachine extends ForwardingMachine {
         this.trouble = trouble;
         // A state on disk has snapshots only at its commits, where UserStore compares them.
         this.stateEvery = capability(DiskState.class).isPresent() ? 0 : stateEvery;
+    }
+
+    @Override
+    public void setVersionInUse(int inUse) {
+        version = inUse;
+        tellVersion(delegate());
+    }
+
+    private void tellVersion(Machine machine) {
+        if (version > 0) {
+            machine.capability(VersionAware.class).ifPresent(aware -> aware.setVersionInUse(version));
+        }
+    }
+
+    @Override
+    public boolean addsState(int raised) {
+        return delegate()
+                .capability(VersionAware.class)
+                .map(aware -> aware.addsState(raised))
+                .orElse(false);
     }
 
     /** Returns the position of the last applied command. */
@@ -141,6 +164,7 @@ public final class DeterminismCheckingMachine extends ForwardingMachine {
         } catch (IOException e) {
             throw new IllegalStateException("the state machine can't restore its own snapshot", e);
         }
+        tellVersion(copy);
         byte @Nullable [] again = state(copy);
         if (again != null) {
             agreement.restored(nodeName, at, state, again);
