@@ -19,7 +19,7 @@ import java.math.BigDecimal;
 import java.util.Set;
 
 /**
- * A Jackson module that refuses a saved value which a field's new type would change. Jackson itself would read 1.5 as
+ * A Jackson module that refuses a saved value which a field's new type or a record's new constructor would change. Jackson itself would read 1.5 as
  * the integer 1, a number as a string or a constant, and null as 0.
  */
 final class LosslessReadModule extends SimpleModule {
@@ -32,6 +32,7 @@ final class LosslessReadModule extends SimpleModule {
     public void setupModule(SetupContext context) {
         super.setupModule(context);
         context.addBeanDeserializerModifier(new CheckingModifier());
+        context.addValueInstantiators(LosslessRecordInstantiator::of);
     }
 
     private static final class CheckingModifier extends BeanDeserializerModifier {

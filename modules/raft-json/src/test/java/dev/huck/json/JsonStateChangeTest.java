@@ -33,6 +33,7 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -253,6 +254,40 @@ class JsonStateChangeTest {
         assertInstanceOf(Frozen.class, after.open.get(0));
         assertSame(after.open.get(0), after.flagged.get(0));
         assertSame(after.open.get(0).notes, after.notes.get(0));
+    }
+
+    static final class Verbatim {
+        record Entry(String name, List<Integer> numbers) {}
+
+        final List<Entry> entries = new ArrayList<>();
+    }
+
+    static final class Normalizing {
+        record Entry(String name, List<Integer> numbers, String note) {
+            Entry {
+                name = name.strip();
+                numbers = numbers.stream().sorted().toList();
+                note = Objects.requireNonNullElse(note, "none");
+            }
+        }
+
+        final List<Entry> entries = new ArrayList<>();
+    }
+
+    private static Normalizing normalize(String name, Integer... numbers) throws IOException {
+        return restore(
+                new Normalizing(),
+                save(new Verbatim(), state -> state.entries.add(new Verbatim.Entry(name, List.of(numbers)))));
+    }
+
+    @Test
+    void constructorMayCopyAValueAndFillAMissingOneButNotChangeOne() throws IOException {
+        assertEquals("none", normalize("a", 1, 2).entries.get(0).note());
+        assertSays(
+                assertThrows(IOException.class, () -> normalize(" a", 1, 2)),
+                "Normalizing.entries",
+                "changes the component name");
+        assertSays(assertThrows(IOException.class, () -> normalize("a", 2, 1)), "changes the component numbers");
     }
 
     @Test
