@@ -361,7 +361,11 @@ public final class StateMachineRunner implements ReplicatedMachine {
     public void restore(LogPosition position) {
         inbox.execute(() -> {
             parts.comparer.beforeRestore();
-            parts.rebuilder.restore(position);
+            try {
+                parts.rebuilder.restore(position);
+            } catch (IncompatibleProgramException e) {
+                parts.health.stopForProgram(e);
+            }
         });
     }
 

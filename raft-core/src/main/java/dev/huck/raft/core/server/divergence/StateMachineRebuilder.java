@@ -1,5 +1,6 @@
 package dev.huck.raft.core.server.divergence;
 
+import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.engine.StateDivergence;
@@ -9,6 +10,7 @@ import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.ReplicatedStateListener;
 import dev.huck.raft.core.server.machine.WriteExecutor;
+import dev.huck.raft.core.server.program.IncompatibleProgramException;
 import java.io.IOException;
 import org.slf4j.Logger;
 
@@ -212,7 +214,11 @@ public final class StateMachineRebuilder {
         replicator.machineRestarted(state.index(), requestedIndex);
     }
 
-    /** Restores the state machine from the newest snapshot, which a leader has sent. */
+    /**
+     * Restores the state machine from the newest snapshot, which a leader has sent.
+     *
+     * @throws IncompatibleProgramException if a typed service that joins can't read its first snapshot, which no retry would change
+     */
     public void restore(LogPosition position) {
         requestedIndex = position.index();
         boolean suspect = state.outOfServiceError() != null;
@@ -222,6 +228,11 @@ public final class StateMachineRebuilder {
         try {
             state.restoreNewest();
         } catch (Throwable e) {
+            if (e instanceof IOException unreadable
+                    && state.index() == 0
+                    && state.machine().capability(SchemaAware.class).isPresent()) {
+                throw IncompatibleProgramException.unreadableFirstSnapshot(unreadable);
+            }
             failed(e, position.index());
             return;
         }

@@ -97,6 +97,12 @@ public final class IncompatibleProgramException extends RuntimeException {
                 conflicts);
     }
 
+    /** A node that joins can't load the snapshot that it was sent. */
+    public static IncompatibleProgramException unreadableFirstSnapshot(Exception cause) {
+        return new IncompatibleProgramException(
+                "this node can't load the cluster's snapshot, which is left unchanged: " + cause.getMessage(), cause);
+    }
+
     /** Returns the failure of a start whose state machine can't be restored. A snapshot does not name its program. */
     public static HuckException unreadableSnapshot(Exception cause) {
         return new HuckException.StartFailed(
