@@ -30,7 +30,9 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -242,6 +244,24 @@ class TestClusterUpgradeTest {
             single.upgrade(reworded);
             two.send("pay", "late");
             assertUnsafe(two, () -> two.upgrade(reworded), "the error 'CLOSED' with the old program", "'SHUT'");
+        }
+    }
+
+    @Test
+    void runningNodesMustAgree() {
+        Queue<Fees> created = new ConcurrentLinkedQueue<>();
+        Supplier<Machine> comparable = fees(fees -> fees.isComparable = true);
+        try (TestCluster cluster = TestCluster.of(2, comparable).start()) {
+            cluster.upgrade(1, fees(fees -> {
+                fees.isComparable = true;
+                created.add(fees);
+            }));
+            cluster.send("raft", "compare").orThrow();
+            created.forEach(fees -> fees.fee = 2);
+            cluster.send("pay", "ann");
+            String message = assertThrows(AssertionError.class, () -> cluster.upgrade(0, comparable))
+                    .getMessage();
+            assertTrue(message.contains("differs from that on"), message);
         }
     }
 

@@ -40,7 +40,7 @@ public final class OfflineReplica implements AutoCloseable {
      * What a write has returned.
      *
      * @param ordinal the position within the entry; for a timer's call, that of its tick
-     * @param hash what nodes compare of the result; 0 for a timer's call, of which they know only whether it has failed
+     * @param hash what nodes compare of the result
      * @param alternateHash the hash that nodes also accept
      */
     public record WriteResult(Command command, int ordinal, Result reply, long hash, long alternateHash) {}

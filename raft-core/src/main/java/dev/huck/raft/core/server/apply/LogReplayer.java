@@ -49,7 +49,7 @@ public final class LogReplayer {
     /** Gets the result of each write, and of each call of a timer. */
     @FunctionalInterface
     public interface ResultListener {
-        /** The hashes are those of {@link ExactlyOneReplyGuard}, and 0 for a timer's call. */
+        /** The hashes are those of {@link ExactlyOneReplyGuard}. A timer's call has no reply but OK or its error. */
         void onResult(Command command, int ordinal, Result reply, long hash, long alternateHash);
     }
 
@@ -79,16 +79,16 @@ public final class LogReplayer {
         this.executor = new EntryExecutor(state, writes, reused, waker, (call, context) -> {
             ordinal = context.ordinal();
             context.observer().begin(false);
-            boolean isWrite = call.tag() != null || !call.isEngineCommand();
-            boolean isDueTick = listener != null
-                    && !isWrite
-                    && InternalLogCommands.isTick(call.command())
-                    && state.machine().nextTick(context.leadNanos()) <= context.nanos();
-            runner.run(call, context, null, runner.discardingGuard(), isWrite || isDueTick ? replies : null);
+            // The outcomes of a service's timers say more than that of its tick.
+            boolean isReported = listener != null
+                    && (call.tag() != null
+                            || !call.isEngineCommand()
+                            || (InternalLogCommands.isTick(call.command())
+                                    && state.machine()
+                                            .capability(TimerOutcomes.class)
+                                            .isEmpty()));
+            runner.run(call, context, null, runner.discardingGuard(), isReported ? replies : null);
             report(call.command(), runner.discardingGuard());
-            if (isDueTick) {
-                reportTimers();
-            }
         });
     }
 
@@ -96,23 +96,18 @@ public final class LogReplayer {
     public void reportResultsTo(ResultListener results) {
         listener = results;
         replies = new ReplyResultCollector();
+        writes.onTimer(timer -> {
+            String error = timer.error();
+            Result reply = error == null ? new Result.Simple("OK") : new Result.Error(error);
+            long hash = error == null ? timer.resultHash() : 0;
+            results.onResult(timer.command(), ordinal, reply, hash, hash);
+        });
     }
 
     private void report(Command command, ExactlyOneReplyGuard guard) {
         if (listener != null && replies != null) {
             for (Answer answer : replies.take()) {
                 listener.onResult(command, ordinal, answer.result(), guard.resultHash(), guard.alternateHash());
-            }
-        }
-    }
-
-    private void reportTimers() {
-        TimerOutcomes timers = state.machine().capability(TimerOutcomes.class).orElse(null);
-        if (listener != null && timers != null) {
-            for (TimerOutcomes.Outcome timer : timers.outcomesOfLastTick()) {
-                String error = timer.error();
-                Result reply = error == null ? new Result.Simple("OK") : new Result.Error(error);
-                listener.onResult(timer.command(), ordinal, reply, 0, 0);
             }
         }
     }

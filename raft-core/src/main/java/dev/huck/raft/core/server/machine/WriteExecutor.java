@@ -23,6 +23,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,6 +41,7 @@ public final class WriteExecutor {
     private final ApplyStepPolicies policies = new ApplyStepPolicies();
     private final OutcomeTracker outcomes = new OutcomeTracker();
     private final Supplier<String> recordedSchema;
+    private Consumer<TimerOutcomes.Outcome> timerListener = call -> {};
     private boolean alwaysBuildsReplies;
     private long lastDroppedTickIndex;
     private int consecutiveDroppedTicks;
@@ -60,6 +62,11 @@ public final class WriteExecutor {
     /** Returns the tracker to which this executor reports the outcome of each step. */
     public OutcomeTracker outcomes() {
         return outcomes;
+    }
+
+    /** Sets the listener that gets the outcome of each call that a tick has run. */
+    public void onTimer(Consumer<TimerOutcomes.Outcome> listener) {
+        timerListener = listener;
     }
 
     /** Returns the policies by which this executor runs or skips its steps. */
@@ -304,6 +311,7 @@ public final class WriteExecutor {
                     List<TimerOutcomes.Outcome> ran = timers.outcomesOfLastTick();
                     timersOfTick = ran.size();
                     outcomes.timersRan(policies.currentNumber(), ran, context.ordinal());
+                    ran.forEach(timerListener);
                 }
             }
             return true;

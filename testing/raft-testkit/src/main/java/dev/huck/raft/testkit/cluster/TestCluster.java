@@ -416,7 +416,8 @@ public final class TestCluster
      * <p>First the change is checked against all writes that the test has made so far, and against no others. The new program
      * replays those writes, as it would after a crash, and must give the results and the
      * {@linkplain Machine#comparableState state} of the node's previous program. Each program must also get that state from the
-     * other's snapshot. The check creates further state machines of both programs.
+     * other's snapshot. The check creates further state machines of both programs. In the end, the running nodes compare
+     * their states.
      *
      * @param number the node's number, from 0
      * @param program creates an empty state machine of the other program
@@ -447,6 +448,7 @@ public final class TestCluster
             programs.get(number).put(kind, previous);
             throw e;
         }
+        UpgradeProgress.requireEqualStates(nodes.get(number), nodes);
     }
 
     private long snapshotIndex(String group) {

@@ -162,9 +162,11 @@ final class UpgradeCheck {
                 throw new UnsafeChangeException("only one of the programs completes " + lastWrite + ADVICE);
             }
             if (!isSame(expected.get(i), actual.get(i))) {
-                throw new UnsafeChangeException(
-                        lastWrite + " gives " + describe(expected.get(i).reply()) + " with the old program, and "
-                                + describe(actual.get(i).reply()) + " with the new one" + ADVICE);
+                String before = describe(expected.get(i).reply());
+                String after = describe(actual.get(i).reply());
+                String results =
+                        before.equals(after) ? "another result" : before + " with the old program, and " + after;
+                throw new UnsafeChangeException(lastWrite + " gives " + results + " with the new one" + ADVICE);
             }
         }
     }

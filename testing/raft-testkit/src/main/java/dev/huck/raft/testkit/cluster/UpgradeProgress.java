@@ -5,6 +5,7 @@ import dev.huck.raft.api.GroupInfo;
 import dev.huck.raft.api.Health;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.node.AbstractNode;
 import java.util.List;
@@ -38,6 +39,18 @@ final class UpgradeProgress {
 
     private static boolean isAnnounced(Node replica) {
         return !(replica instanceof AbstractNode node) || node.isProgramAnnounced();
+    }
+
+    /** Has the replicas of all groups compare their states, if all nodes run and their engine and state machines can do so. */
+    static void requireEqualStates(Node upgraded, List<Node> all) {
+        if (all.size() == 1 || all.stream().anyMatch(node -> node.status().role() == Role.SHUTDOWN)) {
+            return;
+        }
+        Result reply = TestCluster.sendUntilAccepted(upgraded::client, "raft", new Object[] {"compare"});
+        if (reply instanceof Result.Error error && error.message().contains(" differs from that on ")) {
+            throw new AssertionError("after the upgrade of a node: " + error.message()
+                    + ". Both programs replay the test's writes alike, so look for code that is not deterministic");
+        }
     }
 
     /** Waits until a group uses the newest version of its members, and each has taken the snapshot that follows. */
