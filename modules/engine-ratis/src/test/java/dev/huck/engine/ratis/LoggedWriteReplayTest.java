@@ -1,5 +1,6 @@
 package dev.huck.engine.ratis;
 
+import static dev.huck.engine.ratis.ProgramCluster.filesEndingIn;
 import static dev.huck.raft.api.Arity.arity;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -19,7 +20,6 @@ import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
 import java.io.DataInput;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -150,14 +150,6 @@ class LoggedWriteReplayTest {
             List<Path> files = filesEndingIn(cluster.directory(0), "node.outcomes");
             assertEquals(1, files.size());
             Files.delete(files.get(0));
-        }
-
-        private static List<Path> filesEndingIn(Path root, String end) {
-            try (Stream<Path> files = Files.walk(root)) {
-                return files.filter(file -> file.toString().endsWith(end)).toList();
-            } catch (IOException | UncheckedIOException e) {
-                return List.of(); // A temporary file was renamed during the walk.
-            }
         }
 
         @Test

@@ -13,11 +13,14 @@ import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.Voting;
 import dev.huck.raft.core.node.AbstractNode;
+import dev.huck.raft.core.node.RaftNode;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -44,7 +47,10 @@ final class ProgramCluster implements AutoCloseable {
         this.addresses = addresses;
     }
 
-    /** Returns a stopped cluster with a copy of this stopped cluster's directories, at the same addresses. */
+    /**
+     * Returns a stopped cluster with a copy of this cluster's directories, at the same addresses. The copy of an idle node that
+     * still runs is what a crash would leave.
+     */
     ProgramCluster copyTo(Path other) throws IOException {
         try (Stream<Path> files = Files.walk(folder)) {
             for (Path file : files.toList()) {
@@ -52,6 +58,14 @@ final class ProgramCluster implements AutoCloseable {
             }
         }
         return new ProgramCluster(engine, other, new ArrayList<>(addresses));
+    }
+
+    static List<Path> filesEndingIn(Path root, String end) {
+        try (Stream<Path> files = Files.walk(root)) {
+            return files.filter(file -> file.toString().endsWith(end)).toList();
+        } catch (IOException | UncheckedIOException e) {
+            return List.of(); // A temporary file was renamed during the walk.
+        }
     }
 
     Path directory(int number) {
@@ -172,6 +186,47 @@ final class ProgramCluster implements AutoCloseable {
         Node node = nodes.remove(number);
         if (node != null) {
             node.close();
+        }
+    }
+
+    /**
+     * Kills a node of Huck's engine, and undoes whatever it has written since, as its threads were ending. Only its log and its
+     * vote stay as they are, because it may still have acknowledged those to its peers.
+     */
+    void crash(int number) {
+        Map<Path, byte[]> before = new HashMap<>();
+        await(() -> {
+            before.clear();
+            try {
+                for (Path file : filesBesideTheLog(number)) {
+                    before.put(file, Files.readAllBytes(file));
+                }
+                return true;
+            } catch (IOException | UncheckedIOException e) {
+                return false; // A temporary file was renamed meanwhile.
+            }
+        });
+        ((RaftNode) node(number)).kill();
+        stop(number);
+        try {
+            for (Path file : filesBesideTheLog(number)) {
+                Files.delete(file);
+            }
+            for (Map.Entry<Path, byte[]> file : before.entrySet()) {
+                Files.write(file.getKey(), file.getValue());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private List<Path> filesBesideTheLog(int number) throws IOException {
+        Path directory = directory(number);
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.filter(Files::isRegularFile)
+                    .filter(file ->
+                            !file.startsWith(directory.resolve("log")) && !file.equals(directory.resolve("node")))
+                    .toList();
         }
     }
 

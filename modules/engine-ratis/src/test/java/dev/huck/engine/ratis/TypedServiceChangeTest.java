@@ -2,23 +2,29 @@ package dev.huck.engine.ratis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.engine.ratis.ProgramChange.Effect;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.NodeProblem;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
@@ -33,27 +39,145 @@ import org.junit.jupiter.params.provider.MethodSource;
  * data and a ready node. This module has both engines.
  */
 class TypedServiceChangeTest {
-    private static final String REPORT = "3 9 [a*1/s, b*3/l, x>y, c*5/l, y>z]";
+    private static final String REPORT = "3 9 [a*1/s, b*3/l, x>y, c*5/l, y>z, #150, !250]";
+    private static final List<List<String>> FIRST_WRITES = List.of(
+            List.of("order", line("a", 1, "SMALL")),
+            List.of("order", line("b", 3, "LARGE")),
+            List.of("move", "x", "y"));
+    /** These call each method, and follow the nodes' snapshots. The large order is refused. */
+    private static final List<List<String>> LAST_WRITES = List.of(
+            List.of("order", line("c", 5, "LARGE")),
+            List.of("order", line("d", 500, "SMALL")),
+            List.of("move", "y", "z"),
+            List.of("hold", "150"),
+            List.of("book", "250"));
 
     @TempDir
     static Path programs;
 
-    private static final Map<List<String>, Supplier<Machine>> COMPILED = new HashMap<>();
+    private static final Map<List<String>, ClassLoader> COMPILED = new HashMap<>();
 
-    @Test
-    void theGuideHasARowForEachChange() throws IOException {
-        List<String> rows = Files.readAllLines(Path.of("../../docs/guide/upgrade.md")).stream()
+    /** Returns the cells of each row of the guide's table: the change, its result, and the remedy. */
+    private static List<List<String>> table() throws IOException {
+        return Files.readAllLines(Path.of("../../docs/guide/upgrade.md")).stream()
                 .dropWhile(line -> !line.startsWith("| change |"))
                 .skip(2)
                 .takeWhile(line -> line.startsWith("|"))
+                .map(row -> Stream.of(row.substring(1).split("\\|"))
+                        .map(String::strip)
+                        .toList())
                 .toList();
-        Map<String, Boolean> isSafeInGuide = rows.stream()
-                .map(row -> row.split(" ?\\| ?", -1))
-                .collect(Collectors.toMap(cells -> cells[1], cells -> cells[2].startsWith("safe")));
-        assertEquals(
-                isSafeInGuide,
-                ProgramChange.ALL.stream()
-                        .collect(Collectors.toMap(ProgramChange::row, ProgramChange::isSafe, Boolean::logicalAnd)));
+    }
+
+    /** Whether the guide says that a cluster of one node accepts a change that other clusters refuse. */
+    private static boolean isAcceptedAlone(ProgramChange change) throws IOException {
+        return table().stream()
+                .anyMatch(cells ->
+                        cells.get(0).equals(change.row()) && cells.get(1).endsWith("¹"));
+    }
+
+    @Test
+    void eachRowOfTheGuideHasACaseWithAndACaseWithoutItsRemedy() throws IOException {
+        Map<String, Set<String>> expected = new TreeMap<>();
+        for (List<String> cells : table()) {
+            Set<String> effects = new TreeSet<>(Set.of(cells.get(1).replaceFirst("( ¹|,.*)$", "")));
+            if (!cells.get(2).startsWith("keep the order")) {
+                effects.add(Effect.SAFE.word);
+            }
+            expected.put(cells.get(0), effects);
+        }
+        Map<String, Set<String>> tested = new TreeMap<>();
+        ProgramChange.ALL.forEach(change ->
+                tested.computeIfAbsent(change.row(), row -> new TreeSet<>()).add(change.effect().word));
+        assertEquals(expected, tested);
+    }
+
+    /** The nodes can go back after each change, so all cases share a cluster. */
+    @Nested
+    @Tag("ci")
+    @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+    final class WithTestCluster {
+        private TestCluster shared;
+
+        @BeforeAll
+        void start() throws IOException {
+            shared = startWithWrites();
+        }
+
+        @AfterAll
+        void stop() {
+            shared.close();
+        }
+
+        private TestCluster startWithWrites() throws IOException {
+            TestCluster cluster = TestCluster.of(3, program(List.of())).start();
+            Stream.concat(FIRST_WRITES.stream(), LAST_WRITES.stream())
+                    .forEach(write -> cluster.send(write.get(0), arguments(write)));
+            return cluster;
+        }
+
+        List<ProgramChange> unsafeChanges() {
+            return ProgramChange.ALL.stream().filter(change -> !change.isSafe()).toList();
+        }
+
+        List<ProgramChange> safeChanges() {
+            return ProgramChange.ALL.stream().filter(ProgramChange::isSafe).toList();
+        }
+
+        @ParameterizedTest
+        @MethodSource("unsafeChanges")
+        void upgradeFails(ProgramChange change) throws IOException {
+            Supplier<Machine> changed = program(change.edits());
+            assertRefused(change.reason(), () -> shared.upgrade(2, changed));
+        }
+
+        @Tag("long")
+        @ParameterizedTest
+        @MethodSource("safeChanges")
+        void upgradePassesAndTheFirstNodeCanGoBack(ProgramChange change) throws IOException {
+            Supplier<Machine> old = program(List.of());
+            try (TestCluster cluster = startWithWrites()) {
+                cluster.upgrade(2, program(change.edits()));
+                if (change.row().equals(ProgramChange.REMOVED_FIELD)) {
+                    assertRefused("'weight'", () -> cluster.upgrade(2, old));
+                } else {
+                    cluster.upgrade(2, old);
+                }
+                cluster.upgrade(program(change.edits()));
+                assertEquals(REPORT, cluster.send("report").asString());
+                cluster.send("raft", "compare").orThrow();
+            }
+        }
+
+        @Test
+        void oldClientFailsOnlyAtAConstantOrASubclassThatItLacks() throws Exception {
+            String reads = "@Read int count(); sealed interface Offer {} record Free() implements Offer {} %s"
+                    + " @Read default List<Offer> offers() { return List.of(new Free()%s); }"
+                    + " @Read default Size largest() { return Size.values()[Size.values().length - 1]; }"
+                    + " @Read default Receipt last() { return new Receipt(1, 2%s); }";
+            List<String> before = List.of("@Read int count();", reads.formatted("", "", ""));
+            List<String> after = List.of(
+                    "SMALL, LARGE", "SMALL, LARGE, @Since(2) HUGE",
+                    "int total)", "int total, @Since(2) int tax)",
+                    "++orders, pieces", "++orders, pieces, 3",
+                    "@Read int count();",
+                            reads.formatted("@Since(2) record Half() implements Offer {}", ", new Half()", ", 3"));
+            Class<?> oldInterface = compiled(before).loadClass("Shop");
+            try (TestCluster cluster = TestCluster.of(1, program(before)).start()) {
+                cluster.upgrade(program(after));
+                Object oldClient = cluster.as(oldInterface);
+                assertEquals(
+                        "Receipt[number=1, total=2]",
+                        oldInterface.getMethod("last").invoke(oldClient).toString());
+                for (String method : List.of("largest", "offers")) {
+                    Throwable thrown = assertThrows(
+                                    InvocationTargetException.class,
+                                    () -> oldInterface.getMethod(method).invoke(oldClient))
+                            .getCause();
+                    assertInstanceOf(IllegalStateException.class, thrown);
+                }
+            }
+        }
     }
 
     @Nested
@@ -88,8 +212,8 @@ class TypedServiceChangeTest {
         }
     }
 
-    private static Supplier<Machine> program(List<String> edits) throws Exception {
-        Supplier<Machine> program = COMPILED.get(edits);
+    private static ClassLoader compiled(List<String> edits) throws IOException {
+        ClassLoader program = COMPILED.get(edits);
         if (program == null) {
             program = ShopProgram.compile(programs, edits);
             COMPILED.put(edits, program);
@@ -97,9 +221,30 @@ class TypedServiceChangeTest {
         return program;
     }
 
+    private static Supplier<Machine> program(List<String> edits) throws IOException {
+        return Programs.factory(compiled(edits), "Shop");
+    }
+
+    private static void assertRefused(String part, Runnable start) {
+        String message =
+                assertThrows(HuckException.StartFailed.class, start::run).getMessage();
+        assertTrue(message.contains(part), message);
+    }
+
+    private static String line(String sku, int quantity, String size) {
+        return "{\"sku\":\"%s\",\"qty\":%d,\"size\":\"%s\"}".formatted(sku, quantity, size);
+    }
+
+    private static Object[] arguments(List<String> write) {
+        return write.subList(1, write.size()).toArray();
+    }
+
+    private static void send(ProgramCluster cluster, List<List<String>> writes) {
+        writes.forEach(write -> cluster.send(0, write.get(0), arguments(write)));
+    }
+
     private static Result order(ProgramCluster cluster, int node, String sku, int quantity, String size) {
-        return cluster.send(
-                node, "order", "{\"sku\":\"%s\",\"qty\":%d,\"size\":\"%s\"}".formatted(sku, quantity, size));
+        return cluster.send(node, "order", line(sku, quantity, size));
     }
 
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -107,6 +252,7 @@ class TypedServiceChangeTest {
         private final String engine;
         private Supplier<Machine> old;
         private ProgramCluster single;
+        private ProgramCluster crashed;
         private ProgramCluster three;
         private Path backups;
 
@@ -125,47 +271,48 @@ class TypedServiceChangeTest {
             single = new ProgramCluster(engine, folder.resolve("single"));
             single.open(0, old, options -> options.backupDirectory(backups));
             single.awaitReady(0);
-            ProgramCluster.await(this::hasBackup);
+            ProgramCluster.await(
+                    () -> !ProgramCluster.filesEndingIn(backups, ".backup").isEmpty());
             write(single, 1);
+            crashed = single.copyTo(folder.resolve("crashed"));
+            single.close();
             three = new ProgramCluster(engine, folder.resolve("three"));
             for (int node = 0; node < 3; node++) {
                 three.start(node, old);
             }
             write(three, 3);
-        }
-
-        private boolean hasBackup() {
-            try (Stream<Path> files = Files.walk(backups)) {
-                return files.anyMatch(file -> file.toString().endsWith(".backup"));
-            } catch (IOException | UncheckedIOException e) {
-                return false; // A temporary file was renamed during the walk.
-            }
+            three.close();
         }
 
         private static void write(ProgramCluster cluster, int size) {
-            try (cluster) {
-                order(cluster, 0, "a", 1, "SMALL");
-                order(cluster, 0, "b", 3, "LARGE");
-                cluster.send(0, "move", "x", "y");
-                for (int node = 0; node < size; node++) {
-                    cluster.readOwnState(node, "report");
-                    cluster.node(node).snapshot().toCompletableFuture().join();
-                }
-                order(cluster, 0, "c", 5, "LARGE");
-                assertEquals(new Result.Error("SOLDOUT"), order(cluster, 0, "d", 500, "SMALL"));
-                cluster.send(0, "move", "y", "z");
-                for (int node = 0; node < size; node++) {
-                    assertEquals(REPORT, cluster.readOwnState(node, "report"));
-                }
+            send(cluster, FIRST_WRITES);
+            for (int node = 0; node < size; node++) {
+                cluster.readOwnState(node, "report");
+                cluster.node(node).snapshot().toCompletableFuture().join();
+            }
+            send(cluster, LAST_WRITES);
+            for (int node = 0; node < size; node++) {
+                assertEquals(REPORT, cluster.readOwnState(node, "report"));
             }
         }
 
         @ParameterizedTest
         @MethodSource("changes")
-        void restart(ProgramChange change, @TempDir Path folder) throws Exception {
+        void restartAfterACrash(ProgramChange change, @TempDir Path folder) throws Exception {
+            restart(change, crashed.copyTo(folder.resolve("copy")), true);
+        }
+
+        @Tag("long")
+        @ParameterizedTest
+        @MethodSource("changes")
+        void cleanRestart(ProgramChange change, @TempDir Path folder) throws Exception {
+            restart(change, single.copyTo(folder.resolve("copy")), false);
+        }
+
+        private void restart(ProgramChange change, ProgramCluster cluster, boolean isReplayed) throws IOException {
             Supplier<Machine> changed = program(change.edits());
-            try (ProgramCluster cluster = single.copyTo(folder.resolve("copy"))) {
-                if (!keepsTheDataOrIsRefused(change, cluster, () -> cluster.start(0, changed))) {
+            try (cluster) {
+                if (!keepsTheDataOrIsRefused(change, cluster, isReplayed, () -> cluster.start(0, changed))) {
                     cluster.start(0, old);
                     assertEquals(REPORT, cluster.readOwnState(0, "report"));
                 }
@@ -178,7 +325,7 @@ class TypedServiceChangeTest {
         void restore(ProgramChange change, @TempDir Path folder) throws Exception {
             Supplier<Machine> changed = program(change.edits());
             try (ProgramCluster cluster = new ProgramCluster(engine, folder)) {
-                keepsTheDataOrIsRefused(change, cluster, () -> {
+                keepsTheDataOrIsRefused(change, cluster, true, () -> {
                     cluster.open(0, changed, options -> options.restore(backups));
                     cluster.awaitReady(0);
                 });
@@ -186,18 +333,28 @@ class TypedServiceChangeTest {
         }
 
         /** A single node accepts some changes that a cluster refuses, because no node with the old program is left. */
-        private static boolean keepsTheDataOrIsRefused(ProgramChange change, ProgramCluster cluster, Runnable start) {
+        private static boolean keepsTheDataOrIsRefused(
+                ProgramChange change, ProgramCluster cluster, boolean isReplayed, Runnable start) throws IOException {
+            boolean isRefused = change.effect() == Effect.REFUSED && !isAcceptedAlone(change);
             String report;
             try {
                 start.run();
                 report = cluster.readOwnState(0, "report");
             } catch (HuckException.StartFailed e) {
-                assertFalse(change.isSafe(), e.getMessage());
-                assertTrue(e.getMessage().contains(change.refusal()), e.getMessage());
+                boolean mayDiffer = change.effect() == Effect.DIFFERENT || (isReplayed && isAcceptedAlone(change));
+                assertTrue(isRefused || mayDiffer, e.getMessage());
+                assertTrue(isRefused ? e.getMessage().contains(change.reason()) : namesADifference(e), e.getMessage());
                 return false;
             }
+            assertFalse(isRefused || (isReplayed && change.effect() == Effect.DIFFERENT), "the node has started");
             assertEquals(REPORT, report);
+            assertEquals("[a, b, c]", cluster.readOwnState(0, "skus"));
             return true;
+        }
+
+        private static boolean namesADifference(HuckException refusal) {
+            return Stream.of("Start the previous program again", "the constructor of Line changes the component sku")
+                    .anyMatch(String.valueOf(refusal.getMessage())::contains);
         }
 
         private ProgramCluster startThree(Path folder) throws IOException {
@@ -255,7 +412,9 @@ class TypedServiceChangeTest {
                     Result receipt = cluster.send(2, "raft", "session", "do", session, 1, 1, "place", line);
                     assertEquals("{\"number\":5,\"total\":13}", receipt.asString());
                 }
-                assertEquals("5 13 [a*1/s, b*3/l, x>y, c*5/l, y>z, e*2/l, e*2/l]", cluster.readOwnState(0, "report"));
+                assertEquals(
+                        "5 13 [a*1/s, b*3/l, x>y, c*5/l, y>z, #150, !250, e*2/l, e*2/l]",
+                        cluster.readOwnState(0, "report"));
             }
         }
 
@@ -309,23 +468,35 @@ class TypedServiceChangeTest {
                             + " shop -> shop.order(new Line(to, qty, Size.SMALL)));";
             Supplier<Machine> scheduling = program(List.of(move, schedule));
             Supplier<Machine> stricter = program(List.of(move, schedule, "> 100", "> 4"));
-            try (ProgramCluster cluster = new ProgramCluster(engine, folder)) {
+            try (ProgramCluster cluster = new ProgramCluster(engine, folder.resolve("cluster"))) {
                 cluster.start(0, scheduling);
                 cluster.send(0, "move", "x", "y");
                 ProgramCluster.await(() -> cluster.readOwnState(0, "report").equals("1 5 [y*5/s]"));
-                assertRefused("the command 'order' at position", () -> {
-                    cluster.start(0, stricter);
-                    cluster.readOwnState(0, "report");
-                });
-                cluster.start(0, scheduling);
-                assertEquals("1 5 [y*5/s]", cluster.readOwnState(0, "report"));
+                try (ProgramCluster copy = cluster.copyTo(folder.resolve("crashed"))) {
+                    cluster.stop(0);
+                    assertRefused("the command 'order' at position", () -> {
+                        copy.start(0, stricter);
+                        copy.readOwnState(0, "report");
+                    });
+                    copy.start(0, scheduling);
+                    assertEquals("1 5 [y*5/s]", copy.readOwnState(0, "report"));
+                }
             }
         }
 
-        private static void assertRefused(String part, Runnable start) {
-            String message =
-                    assertThrows(HuckException.StartFailed.class, start::run).getMessage();
-            assertTrue(message.contains(part), message);
+        private void assertDifferenceIsShown(ProgramCluster cluster, Supplier<Machine> changed) {
+            try {
+                cluster.start(2, changed);
+            } catch (HuckException.StartFailed e) {
+                assertTrue(namesADifference(e), e.getMessage());
+                return;
+            }
+            send(cluster, LAST_WRITES);
+            if (engine.equals("raft")) { // Nodes on Ratis compare nothing.
+                ProgramCluster.await(() -> cluster.send(0, "raft", "compare").isError()
+                        && cluster.node(0).clusterHealth().toCompletableFuture().join().problems().stream()
+                                .anyMatch(problem -> problem.kind() == NodeProblem.Kind.DIVERGED));
+            }
         }
 
         @Tag("long")
@@ -334,8 +505,19 @@ class TypedServiceChangeTest {
         void rollingUpgrade(ProgramChange change, @TempDir Path folder) throws Exception {
             Supplier<Machine> changed = program(change.edits());
             try (ProgramCluster cluster = startThree(folder)) {
-                if (!change.isSafe()) {
-                    assertRefused(change.refusal(), () -> {
+                if (change.effect() == Effect.IRREVERSIBLE) {
+                    cluster.start(2, changed);
+                    send(cluster, LAST_WRITES);
+                    cluster.readOwnState(2, "report");
+                    assertRefused(change.reason(), () -> cluster.start(2, old));
+                    return;
+                }
+                if (change.effect() == Effect.DIFFERENT) {
+                    assertDifferenceIsShown(cluster, changed);
+                    return;
+                }
+                if (change.effect() == Effect.REFUSED) {
+                    assertRefused(change.reason(), () -> {
                         cluster.start(2, changed);
                         cluster.readOwnState(2, "report");
                     });
@@ -355,7 +537,7 @@ class TypedServiceChangeTest {
                     assertTrue(cluster.node(node).health().isReady());
                 }
                 assertEquals(
-                        List.of("9 18 [a*1/s, b*3/l, x>y, c*5/l, y>z" + ", e*2/l, f*1/s".repeat(3) + "]"),
+                        List.of("9 18 [a*1/s, b*3/l, x>y, c*5/l, y>z, #150, !250" + ", e*2/l, f*1/s".repeat(3) + "]"),
                         List.copyOf(reports));
             }
         }
