@@ -60,6 +60,9 @@ public final class TimeBudget {
             long delay = delayNanos();
             if (delay == 0 && lastCostNanos <= MAX_IMMEDIATE_NANOS) {
                 run();
+            } else if (delay == 0) {
+                isScheduled = true;
+                thread.execute(this::run); // Unlike a timer, this precedes the work that arrives later.
             } else {
                 isScheduled = true;
                 thread.schedule(delay, this::run);

@@ -44,6 +44,7 @@ public final class StatePersistence {
     /** The index of the state with which this process has started. */
     private volatile long startIndex;
 
+    private boolean isClosing;
     private volatile boolean isLogChecked;
     private volatile boolean savesAtClose;
     private volatile boolean isSavingAtClose;
@@ -137,7 +138,7 @@ public final class StatePersistence {
 
     /** A state on disk may be too large for a checksum, but a commit is cheap, and leaves nothing to replay. */
     private void recordState() {
-        if (!tracker.isStateUnrecorded() || !maySave()) {
+        if (isClosing || !tracker.isStateUnrecorded() || !maySave()) {
             return;
         }
         if (state.disk() == null) {
@@ -164,15 +165,19 @@ public final class StatePersistence {
 
     /** Saves the state of a clean stop, unless no write would be replayed, and then runs a task on this thread. */
     void close(Runnable then) {
+        if (savesAtClose) {
+            isSavingAtClose = true;
+            recordState(); // A restore needs the checksum, and so does the next start if the snapshot fails.
+        }
+        isClosing = true;
         SnapshotStore.SnapshotInfo newest = snapshotStore.newest();
         boolean hasNewWrites = tracker.lastStepIndex()
                 > (newest == null ? 0 : newest.position().index());
         if (!savesAtClose || !hasNewWrites || !tracker.isRecording() || !maySave()) {
+            isSavingAtClose = false;
             then.run();
             return;
         }
-        isSavingAtClose = true;
-        recordState(); // A restore needs the checksum, and so does the next start if the snapshot fails.
         if (state.disk() == null) {
             snapshots.capture();
         } else {

@@ -68,7 +68,7 @@ class TimeBudgetTest implements EventThread {
 
     @Override
     public void execute(Runnable task) {
-        task.run();
+        timers.add(new Scheduled(now, task));
     }
 
     @Override
