@@ -6,7 +6,9 @@ import dev.huck.example.clone.btree.CopyOnWriteBTree;
 import dev.huck.example.clone.store.StoredValue.DataType;
 import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.StateChecksum;
-import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /**
@@ -22,19 +24,16 @@ public final class KeyspaceChecksum {
 
     private final Hasher64 hasher;
     private final CopyOnWriteBTree.CapturedView elements;
-
-    /** The parts by the ordinal of their data type. */
-    private final StateChecksum.Part[] values;
-
+    private final Map<DataType, StateChecksum.Part> values = new EnumMap<>(DataType.class);
     private final StateChecksum.Part deadlines;
 
     private KeyspaceChecksum(
             int database, CopyOnWriteBTree.CapturedView elements, StateChecksum checksum, UnaryOperator<String> names) {
         this.hasher = Hashing.xxh3_64(database);
         this.elements = elements;
-        this.values = Arrays.stream(DataType.values())
-                .map(type -> checksum.part(names.apply(partName(type))))
-                .toArray(StateChecksum.Part[]::new);
+        for (DataType type : DataType.values()) {
+            values.put(type, checksum.part(names.apply(partName(type))));
+        }
         this.deadlines = checksum.part(names.apply("deadlines"));
     }
 
@@ -71,10 +70,14 @@ public final class KeyspaceChecksum {
         };
     }
 
+    private StateChecksum.Part part(DataType type) {
+        return Objects.requireNonNull(values.get(type));
+    }
+
     private boolean addKey(byte[] key, boolean marked, byte[] bytes, int offset, int length) {
         long keyHash = hasher.hashBytesToLong(key);
         if (!marked) {
-            add(values[DataType.STRING.ordinal()], keyHash, bytes, offset, length);
+            add(part(DataType.STRING), keyHash, bytes, offset, length);
             return true;
         }
         long deadline = StoredValue.deadline(bytes, offset);
@@ -82,7 +85,7 @@ public final class KeyspaceChecksum {
             deadlines.add(hasher.hashLongLongToLong(keyHash, deadline));
         }
         DataType type = StoredValue.kind(bytes[offset]);
-        StateChecksum.Part part = values[type.ordinal()];
+        StateChecksum.Part part = part(type);
         int start = offset + StoredValue.start(bytes[offset]);
         long collection = StoredValue.collection(bytes, offset);
         if (collection != StoredValue.NO_COLLECTION) {
