@@ -398,20 +398,23 @@ class VerifiedReplayTest {
 
         @Test
         void stateOnDiskIsCommittedAfterItsLastWrite() {
-            FileBackedCounter[] counter = new FileBackedCounter[1];
-            Supplier<Machine> program = () -> new ForwardingMachine(counter[0] = new FileBackedCounter()) {
+            cluster.start(0, () -> verified(new FileBackedCounter()));
+            cluster.send(0, "incr");
+            cluster.send(0, "get");
+            kill(0);
+            FileBackedCounter restarted = new FileBackedCounter();
+            cluster.start(0, () -> verified(restarted));
+            assertEquals(1, cluster.send(0, "get").asLong());
+            assertEquals(0, restarted.calls("incr"));
+        }
+
+        private static Machine verified(Machine machine) {
+            return new ForwardingMachine(machine) {
                 @Override
                 public boolean isReplayVerified() {
                     return true;
                 }
             };
-            cluster.start(0, program);
-            cluster.send(0, "incr");
-            cluster.send(0, "get");
-            kill(0);
-            cluster.start(0, program);
-            assertEquals(1, cluster.send(0, "get").asLong());
-            assertEquals(0, counter[0].calls("incr"));
         }
 
         @Test
