@@ -1,5 +1,6 @@
 package dev.huck.raft.core.model.message;
 
+import java.util.Collections;
 import java.util.Map;
 
 /**
@@ -117,7 +118,7 @@ public sealed interface DigestMessage extends PeerMessage {
 
         /** Creates a reply without a checksum. */
         public ChecksumReply(long storeId, long index, Progress progress) {
-            this(storeId, index, progress, 0, Map.of());
+            this(storeId, index, progress, 0, Collections.emptyMap());
         }
 
         @Override

@@ -48,7 +48,8 @@ final class FrameFormatter {
                     + text(piece.position().index(), piece.position().term()) + " bytes " + piece.offset() + "+"
                     + piece.bytes().length + " of " + piece.total();
         }
-        return message.toString();
+        // The address of an array differs between runs.
+        return message.toString().replaceAll("\\[B@\\p{XDigit}+", "bytes");
     }
 
     private static String entries(List<LogEntry> entries) {
