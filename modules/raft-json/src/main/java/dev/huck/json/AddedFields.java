@@ -6,17 +6,22 @@ import dev.huck.raft.api.Since;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which of a state's fields with {@link Since} are saved and compared. Such a field is of one of three kinds:
+ * Decides which of a state's fields with {@link Since} are saved and compared. Such a field is of one of four kinds:
  *
  * <ul>
  *   <li>Its version is <b>pending</b>: the program supports that version, but the cluster does not use it yet. The field is
  *       neither saved nor compared.
+ *   <li>It is <b>early</b>: its version is not in use either, but the recorded schema does not rule out that an earlier program
+ *       has stored data in it, as released builds allowed. The field is treated as if it had no version.
  *   <li>Its version is <b>in use</b>. The field is saved unless it is unused, so a later program may change its initializer.
  *   <li>It has <b>no version</b> that could come into use, as in {@link Machines#json}. The field is saved unless it has its
  *       initial value.
@@ -28,10 +33,12 @@ final class AddedFields {
     private final InitialValues ofState;
     private final Map<Class<?>, InitialValues> ofClasses = new HashMap<>();
 
-    /** The fields whose versions the program supports. Only those that the schema lists may be reset, as it guards them. */
+    /** The fields whose versions the program supports. */
     private final Set<Field> versioned;
 
+    private Set<Field> pending = Set.of();
     private int version = Integer.MAX_VALUE;
+    private String recordedSchema = "";
 
     /**
      * Remembers the initial values of a new state.
@@ -49,31 +56,57 @@ final class AddedFields {
                         .collect(Collectors.toSet());
     }
 
-    int versionInUse() {
-        return version;
+    /** Returns a value that changes whenever {@link #isPending} changes. */
+    Object pendingKey() {
+        return List.of(version, pending);
     }
 
-    void setVersionInUse(int inUse) {
-        version = inUse;
+    void setVersionInUse(int inUse, String recorded) {
+        if (inUse != version || !recorded.equals(recordedSchema)) {
+            version = inUse;
+            recordedSchema = recorded;
+            pending = findPending();
+        }
+    }
+
+    private Set<Field> findPending() {
+        Set<Field> found = laterFields().collect(Collectors.toCollection(HashSet::new));
+        ServiceSchema before = found.isEmpty() ? null : ServiceSchema.parseOrNull(recordedSchema);
+        if (before == null) {
+            return Set.of();
+        }
+        StateFieldTypes now = StateFieldTypes.of(state.getClass());
+        now.fields().forEach((path, field) -> {
+            if (found.contains(field) && !before.lacksEarlyValues(path, SinceModule.since(field), now)) {
+                found.remove(field);
+            }
+        });
+        return found;
+    }
+
+    private Stream<Field> laterFields() {
+        return versioned.stream().filter(field -> SinceModule.since(field) > version);
+    }
+
+    boolean hasEarlyFields() {
+        return laterFields().anyMatch(field -> !pending.contains(field));
     }
 
     /** Whether a field that is pending now is no longer pending in a later version. */
     boolean hasFieldsUpTo(int later) {
-        return versioned.stream().anyMatch(field -> isPending(field) && SinceModule.since(field) <= later);
+        return pending.stream().anyMatch(field -> SinceModule.since(field) <= later);
     }
 
     /** Whether the version of a field, or of a sealed type's subclass, is not in use yet. */
     boolean isPending(AnnotatedElement added) {
-        return version != Integer.MAX_VALUE
-                && (added instanceof Class<?> || versioned.contains(added))
-                && SinceModule.since(added) > version;
+        return added instanceof Class<?> ? SinceModule.since(added) > version : pending.contains(added);
     }
 
     boolean isSaved(Object owner, Field field, @Nullable Object value) throws JsonProcessingException {
         if (isPending(field)) {
             return false;
         }
-        if (versioned.contains(field) && !SinceModule.isUnused(field, value)) {
+        if (versioned.contains(field) && SinceModule.since(field) <= version && !SinceModule.isUnused(field, value)) {
             return true;
         }
         InitialValues initial = owner == state

@@ -28,7 +28,7 @@ final class JsonChecksum {
 
     private record Part(String name, int depth, long hash) {}
 
-    private record VersionedType(JavaType type, int version) {}
+    private record VersionedType(JavaType type, Object pendingKey) {}
 
     private final JsonMapper json;
     private final Object state;
@@ -96,7 +96,7 @@ final class JsonChecksum {
         long sum = 0;
         for (JavaType type : types) {
             sum += fingerprints.computeIfAbsent(
-                    new VersionedType(type, added.versionInUse()), key -> FieldFingerprint.of(json, type, added));
+                    new VersionedType(type, added.pendingKey()), key -> FieldFingerprint.of(json, type, added));
         }
         return sum;
     }

@@ -3,13 +3,12 @@ package dev.huck.json;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.Snapshot;
-import dev.huck.raft.api.VersionAware;
 import java.io.DataInput;
 import java.io.IOException;
 import java.util.Optional;
 
 /** A typed service whose implementation is saved as JSON. */
-final class JsonServiceMachine extends ServiceMachine implements VersionAware {
+final class JsonServiceMachine extends ServiceMachine {
     private final JsonMachine snapshots;
 
     JsonServiceMachine(ServiceInterface service, Object implementation) {
@@ -22,8 +21,14 @@ final class JsonServiceMachine extends ServiceMachine implements VersionAware {
     }
 
     @Override
-    public void setVersionInUse(int version) {
-        snapshots.codec().addedFields().setVersionInUse(version);
+    public void setVersionInUse(int version, String recordedSchema) {
+        super.setVersionInUse(version, recordedSchema);
+        snapshots.codec().addedFields().setVersionInUse(version, recordedSchema);
+    }
+
+    @Override
+    public boolean needsEarlierSchema() {
+        return snapshots.codec().addedFields().hasEarlyFields();
     }
 
     @Override

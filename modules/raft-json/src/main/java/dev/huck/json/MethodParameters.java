@@ -167,19 +167,20 @@ final class MethodParameters {
     /**
      * Reads the arguments of a logged write.
      *
-     * @param newestVersion the newest version of this program, which is in use while a newer program is rolled out
+     * @param version the version in use
      * @throws CommandException if the write uses what a newer program may have added; that program gives the same error
      * @throws IllegalArgumentException if no other program can be expected to refuse the write
      */
-    Object[] readLogged(Command command, int newestVersion) {
+    Object[] readLogged(Command command, int version) {
         Object[] arguments = withMissingArguments(command);
         for (int i = 0; i < command.count(); i++) {
             try {
                 arguments[i] = codecs[i].fromArgument(command, i);
             } catch (IllegalArgumentException e) {
+                requireVersion(command, version, i + 1); // All programs must name the same argument.
                 String reason = String.valueOf(invalid(i, e).getMessage());
                 throw codecs[i].hasUnknownPart(command, i)
-                        ? new RewordedException(reason, tooEarly(i, newestVersion))
+                        ? new RewordedException(reason, tooEarly(i, version))
                         : new IllegalArgumentException(reason, e);
             }
         }
@@ -197,6 +198,10 @@ final class MethodParameters {
 
     /** Refuses a readable write that uses an addition of a later version, as the programs without that addition do. */
     void requireVersion(Command command, int version) {
+        requireVersion(command, version, command.count());
+    }
+
+    private void requireVersion(Command command, int version, int checkedArguments) {
         int count = command.count();
         if (count > 0 && since[count - 1] > version) {
             throw new RewordedException(
@@ -205,7 +210,7 @@ final class MethodParameters {
                     String.valueOf(
                             CommandException.wrongNumberOfArguments(command).getMessage()));
         }
-        for (int i = 0; i < count; i++) {
+        for (int i = 0; i < checkedArguments; i++) {
             if (codecs[i].needsVersionAbove(version, command, i)) {
                 throw new CommandException(tooEarly(i, version));
             }

@@ -69,17 +69,8 @@ final class SchemaComparison {
 
     private void compareFieldVersion(String path, int since) {
         Map<String, Integer> known = before.fieldVersions();
-        if (since == 1) {
-            return;
-        } else if (before.hasField(path)) {
-            boolean isLater = since > before.newestVersion() || (known != null && since > known.getOrDefault(path, 1));
-            if (isLater && since <= now.newestVersion()) {
-                conflicts.add("The field " + path + " is older than version " + since + ", and would lose its value"
-                        + " when that version comes into use: remove its @Since.");
-            }
-        } else if (known != null && hasOtherMembers && since > now.newestVersion()) {
-            // Counting such a field would raise the version of released programs, and reset the values that they have
-            // saved.
+        if (known != null && !known.containsKey(path) && hasOtherMembers && since > now.newestVersion()) {
+            // Counting such a field would raise the version of released programs.
             conflicts.add("The field " + path + " is in a nested class, where @Since gives the service no new version:"
                     + " in the service's class, also mark the method that fills the field @Since(" + since + ").");
         }

@@ -10,6 +10,7 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.TimerOutcomes;
+import dev.huck.raft.api.VersionAware;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
 import java.io.IOException;
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The commands of a typed service. Subclasses save the state. */
-abstract class ServiceMachine implements Machine, SchemaAware, DroppedTickHandler, TimerOutcomes {
+abstract class ServiceMachine implements Machine, SchemaAware, DroppedTickHandler, TimerOutcomes, VersionAware {
     final ServiceTimers timers;
 
     private final ServiceInterface service;
@@ -31,6 +32,8 @@ abstract class ServiceMachine implements Machine, SchemaAware, DroppedTickHandle
     private final SchemaUse schemaUse;
     /** Null until it is needed, because a node creates several machines of which it asks only one. */
     private volatile @Nullable String schema;
+
+    private int versionInUse = Integer.MAX_VALUE;
 
     ServiceMachine(ServiceInterface service, Object implementation) {
         this.service = service;
@@ -85,7 +88,7 @@ abstract class ServiceMachine implements Machine, SchemaAware, DroppedTickHandle
         } else if (method != null && method.isWrite()) {
             schemaUse.warnIfUnused();
             // Reading the arguments here, and not in the handler, makes the node stop if that fails.
-            Object[] arguments = method.parameters().readLogged(command, versions.newest());
+            Object[] arguments = method.readLogged(command, Math.min(versionInUse, versions.newest()));
             applier.write((context, same, reply) -> write(method, arguments, context, same, reply), command);
         } else {
             commands.dispatch(applier, command);
@@ -130,6 +133,33 @@ abstract class ServiceMachine implements Machine, SchemaAware, DroppedTickHandle
         } catch (JsonProcessingException e) {
             return List.of("That program is no typed service, or was built with a newer version of Huck.");
         }
+    }
+
+    /**
+     * This program can read every write that the recorded schema describes, unless it has dropped the method. Any other write
+     * needs a later version than that schema has.
+     */
+    @Override
+    public final boolean isUnknownAddition(Command write, String recorded) {
+        if (recorded.equals(schema())) {
+            return true;
+        }
+        ServiceSchema before = ServiceSchema.parseOrNull(recorded);
+        return before != null
+                && versionInUse <= before.newestVersion()
+                && (service.find(write) != null
+                        || before.writes().stream()
+                                .noneMatch(old -> old.command().equals(write.name())));
+    }
+
+    @Override
+    public void setVersionInUse(int version, String recordedSchema) {
+        versionInUse = version;
+    }
+
+    @Override
+    public boolean addsState(int version) {
+        return false;
     }
 
     @Override

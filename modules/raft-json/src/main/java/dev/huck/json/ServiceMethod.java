@@ -237,6 +237,14 @@ final class ServiceMethod {
         requireVersion(command, version);
     }
 
+    /**
+     * Reads the arguments of a logged write. Those of a later version's method are not read, because {@link #requireVersion}
+     * refuses that write, and another program may give the method other parameters.
+     */
+    Object[] readLogged(Command command, int version) {
+        return version < since ? new Object[0] : parameters.readLogged(command, version);
+    }
+
     /** Refuses a write that uses an addition of a later version, with the error that nodes without the addition compare. */
     void requireVersion(Command command, int version) {
         if (version < since) {

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,6 +107,15 @@ record ServiceSchema(
                 .readValue(json);
     }
 
+    /** Returns null if the text is empty, or is no typed service's schema. */
+    static @Nullable ServiceSchema parseOrNull(String json) {
+        try {
+            return json.isEmpty() ? null : parse(json);
+        } catch (JsonProcessingException e) {
+            return null;
+        }
+    }
+
     String toJson() {
         try {
             return ValueCodec.JSON.writeValueAsString(this);
@@ -114,13 +124,24 @@ record ServiceSchema(
         }
     }
 
-    /** Whether the state is known to have a field. An older schema lists only the fields that lead to a number, text or time. */
-    boolean hasField(String path) {
+    /**
+     * Whether the program with this schema has certainly stored nothing in a later program's field before the field's version.
+     *
+     * @param later the fields of the later program
+     */
+    boolean lacksEarlyValues(String path, int since, StateFieldTypes later) {
         if (fieldVersions != null) {
-            return fieldVersions.containsKey(path);
+            Integer known = fieldVersions.get(path);
+            return known == null || (known == since && since <= newestVersion);
         }
-        return stateFields.keySet().stream()
-                .anyMatch(each -> each.equals(path) || each.startsWith(path + ".") || each.startsWith(path + "["));
+        // An older schema lists only the fields that lead to a number, text or time, outside keys and sealed types.
+        return valuesOf(path, later.types()).anyMatch(each -> !each.contains("[key]") && !each.contains("("))
+                && valuesOf(path, stateFields).findAny().isEmpty();
+    }
+
+    private static Stream<String> valuesOf(String path, Map<String, String> types) {
+        return types.keySet().stream()
+                .filter(each -> each.equals(path) || each.startsWith(path + ".") || each.startsWith(path + "["));
     }
 
     Type type(String key) {

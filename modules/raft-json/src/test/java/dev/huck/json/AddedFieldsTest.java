@@ -8,12 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.raft.api.ForwardingMachine;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Read;
 import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.Since;
 import dev.huck.raft.api.StateChecksum;
 import dev.huck.raft.api.VersionAware;
+import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.Write;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import dev.huck.raft.testkit.storm.Storm;
@@ -142,7 +144,7 @@ class AddedFieldsTest {
 
     private static Machine inVersion(int version, Till till) {
         Machine machine = Machines.of(Till.class, till);
-        ((VersionAware) machine).setVersionInUse(version);
+        ((VersionAware) machine).setVersionInUse(version, schema(new Old()));
         return machine;
     }
 
@@ -249,17 +251,104 @@ class AddedFieldsTest {
         assertEquals("", conflicts(schema(new Old()), new New()));
     }
 
+    /** A released build gave these nested fields no version, and its schema lists only the number. */
+    static class Released implements Till {
+        enum Grade {
+            FINE
+        }
+
+        sealed interface Event {}
+
+        record Sold(@Since(2) int length) implements Event {}
+
+        record Item(@Since(2) long weight, @Since(2) Grade grade) {}
+
+        final List<Item> items = new ArrayList<>();
+        final List<Event> events = new ArrayList<>();
+        final Map<New.Sale, Long> sales = new HashMap<>();
+
+        @Override
+        public void sell(String item) {
+            items.add(new Item(7, Grade.FINE));
+            events.add(new Sold(item.length()));
+            sales.put(new New.Sale(sales.size(), item.length()), 1L);
+        }
+
+        @Override
+        public String report() {
+            return items + " " + events + " " + sales;
+        }
+    }
+
+    static final class ReleasedWithVersion extends Released {
+        @Override
+        @Since(2)
+        public void sell(String item) {
+            super.sell(item);
+        }
+    }
+
     @Test
-    void aFieldThatAlreadyHasDataIsNotResetByALaterVersion() {
-        String recorded = schema(new NestedOnly());
-        String released = recorded.replaceFirst(",\"fieldVersions\":\\{.*?}", "");
-        assertFalse(released.contains("fieldVersions"));
-        for (String each : List.of(recorded, released)) {
-            assertEquals("", conflicts(each, new NestedOnly()));
-            assertEquals(
-                    "The field stock[].left is older than version 2, and would lose its value when that version comes"
-                            + " into use: remove its @Since.",
-                    conflicts(each, new NestedWithVersion()));
+    void aFieldThatAnEarlierProgramMayHaveFilledKeepsItsValue() throws IOException {
+        ServiceSchema now = ServiceSchema.parse(schema(new Released()));
+        String ofFourthRelease = new ServiceSchema(
+                        1,
+                        now.writes(),
+                        now.types(),
+                        new TreeMap<>(Map.of("items[].weight", "long", "sales[]", "long")),
+                        null)
+                .toJson();
+        assertEquals("", conflicts(ofFourthRelease, new ReleasedWithVersion()));
+        for (String recorded : List.of(now.toJson(), ofFourthRelease, "")) {
+            Till till = new ReleasedWithVersion();
+            Machine machine = Machines.of(Till.class, till);
+            VersionAware aware = (VersionAware) machine;
+            aware.setVersionInUse(1, recorded);
+            till.sell("tea");
+            Till restored = new ReleasedWithVersion();
+            restore(Machines.of(Till.class, restored), snapshot(machine));
+            assertEquals(till.report(), restored.report());
+            assertFalse(aware.addsState(2));
+            assertTrue(aware.needsEarlierSchema());
+        }
+    }
+
+    @Test
+    void aSchemaOfTheFourthReleaseShowsThatANumberIsNew() throws IOException {
+        ServiceSchema old = ServiceSchema.parse(schema(new Old()));
+        New till = new New();
+        Machine machine = Machines.of(Till.class, till);
+        ((VersionAware) machine)
+                .setVersionInUse(1, new ServiceSchema(1, old.writes(), old.types(), old.stateFields(), null).toJson());
+        till.sell("tea");
+        New restored = new New();
+        restore(Machines.of(Till.class, restored), snapshot(machine));
+        assertEquals("sold 1, left 10, count 0, limit 500, [], 3 letters", restored.report());
+    }
+
+    /** Offers no version 2, so that its schema would be recorded before the version rises. */
+    private static Machine announcingSchemaFirst() {
+        return new ForwardingMachine(Machines.of(Till.class, new ReleasedWithVersion())) {
+            @Override
+            public VersionRange versions() {
+                return VersionRange.ONE;
+            }
+        };
+    }
+
+    @Test
+    @Tag("ci")
+    @Timeout(120)
+    void fieldsThatHadNoVersionKeepTheirValuesWhenTheVersionRises() {
+        try (TestCluster cluster =
+                TestCluster.of(1, () -> Machines.of(Till.class, new Released())).start()) {
+            Till till = cluster.as(Till.class);
+            till.sell("tea");
+            String before = till.report();
+            cluster.upgrade(AddedFieldsTest::announcingSchemaFirst);
+            cluster.upgrade(() -> Machines.of(Till.class, new ReleasedWithVersion()));
+            assertEquals(2, till.version());
+            assertEquals(before, till.report());
         }
     }
 

@@ -14,11 +14,14 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.Since;
 import dev.huck.raft.api.VersionStatus;
 import dev.huck.raft.api.Write;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import dev.huck.raft.testkit.cluster.TestGroup;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -148,6 +151,66 @@ class ServiceHeldUpgradeTest {
                     HuckException.StartFailed.class,
                     () -> cluster.upgrade(0, () -> Machines.of(UnmarkedCounter.class, new Count())));
             assertTrue(String.valueOf(refusal.getMessage()).contains("@Since(2)"), refusal.getMessage());
+        }
+    }
+
+    /** {@link New} with further additions of the same version. */
+    interface Fixed {
+        record Order(
+                String item, @Since(2) Optional<String> note, New.Size size, @Since(2) int count, @Since(2) int box) {}
+
+        @Write
+        New.Receipt place(List<Order> orders, @Since(2) Optional<String> coupon);
+
+        @Write
+        @Since(2)
+        void ban(int days, String item);
+
+        @Write
+        @Since(2)
+        void clear();
+    }
+
+    static final class FixedShop implements Fixed {
+        private final List<Order> placed = new ArrayList<>();
+
+        @Override
+        public New.Receipt place(List<Order> orders, Optional<String> coupon) {
+            placed.addAll(orders);
+            return new New.Receipt(placed.size(), "thanks");
+        }
+
+        @Override
+        public void ban(int days, String item) {}
+
+        @Override
+        public void clear() {
+            placed.clear();
+        }
+    }
+
+    @Test
+    void additionsOfASecondHeldProgramAreRefusedAlikeByAllNodes() {
+        try (TestCluster cluster = TestCluster.of(3, this::program)
+                .options(options -> options.holdVersion(true))
+                .start()) {
+            cluster.upgrade(1, () -> Machines.of(New.class, new NewShop()));
+            cluster.upgrade(2, () -> Machines.of(Fixed.class, new FixedShop()));
+            cluster.node(0)
+                    .transferLeadership(cluster.node(2).status().id())
+                    .toCompletableFuture()
+                    .join();
+            Fixed fixed = cluster.node(2).client().as(Fixed.class);
+            List<Fixed.Order> boxed = List.of(new Fixed.Order("tea", Optional.empty(), New.Size.SMALL, 0, 1));
+            assertThrows(CommandException.class, fixed::clear);
+            assertThrows(CommandException.class, () -> fixed.ban(1, "tea"));
+            assertThrows(CommandException.class, () -> fixed.place(boxed, Optional.empty()));
+            assertThrows(CommandException.class, () -> fixed.place(List.of(), Optional.of("free")));
+            for (int node = 0; node < 3; node++) {
+                assertEquals(
+                        node + 1,
+                        cluster.node(node).client().as(Old.class).place(ORDER).number());
+            }
         }
     }
 

@@ -2,6 +2,7 @@ package dev.huck.json;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,7 +13,9 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Read;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.Since;
+import dev.huck.raft.api.VersionAware;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.Write;
 import dev.huck.raft.api.WriteContext;
@@ -190,6 +193,34 @@ class ServiceUpgradeTest {
                 Command.of("place", "[{\"note\":null}]"))) {
             assertTrue(applyOnBoth(command).startsWith("ERR argument 1 of 'place' is invalid in version 1 "));
         }
+    }
+
+    @Test
+    void twoProgramsWithDifferentAdditionsRefuseThemAlike() throws IOException {
+        Machine fixedNode = Machines.of(ServiceHeldUpgradeTest.Fixed.class, new ServiceHeldUpgradeTest.FixedShop());
+        ((VersionAware) newNode).setVersionInUse(1, "");
+        ((VersionAware) fixedNode).setVersionInUse(1, "");
+        for (Command command : List.of(
+                Command.of("clear"),
+                Command.of("ban", "tea"),
+                Command.of("ban", 1, "tea"),
+                Command.of("place", "[{\"box\":1}]"),
+                Command.of("place", "[{\"box\":1}]", "free"),
+                Command.of("place", "[{\"count\":\"many\"}]"))) {
+            assertEquals(applyOnBoth(command), apply(fixedNode, 1, command));
+        }
+    }
+
+    @Test
+    void onlyAWriteThatTheRecordedProgramLacksIsAnUnknownAddition() {
+        String recorded = ((SchemaAware) oldNode).schema();
+        Machine other = Machines.of(ServiceHeldUpgradeTest.Counter.class, new ServiceHeldUpgradeTest.Count());
+        SchemaAware described = (SchemaAware) other;
+        ((VersionAware) other).setVersionInUse(1, recorded);
+        assertTrue(described.isUnknownAddition(Command.of("ban", "tea"), recorded));
+        assertFalse(described.isUnknownAddition(place(PLAIN), recorded));
+        ((VersionAware) other).setVersionInUse(2, recorded);
+        assertFalse(described.isUnknownAddition(Command.of("ban", "tea"), recorded));
     }
 
     @Test

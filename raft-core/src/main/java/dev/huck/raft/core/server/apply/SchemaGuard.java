@@ -9,6 +9,7 @@ import dev.huck.raft.core.platform.jvm.VersionHold;
 import dev.huck.raft.core.platform.storage.SchemaFile;
 import dev.huck.raft.core.server.machine.InternalClient;
 import dev.huck.raft.core.server.machine.ReplicatedState;
+import dev.huck.raft.core.server.program.AddedState;
 import dev.huck.raft.core.server.program.IncompatibleProgramException;
 import dev.huck.raft.core.server.program.SchemaTable;
 import java.io.IOException;
@@ -178,8 +179,8 @@ final class SchemaGuard {
             return null;
         }
         String ofCluster = environment.clusterSchema();
-        if (ofCluster == null || ownSchema.isEmpty()) {
-            return new SchemaAnnouncement(self, ownSchema);
+        if (ofCluster == null || ownSchema.isEmpty() || ofCluster.equals(ownSchema)) {
+            return AddedState.needsEarlierSchema(state.machine()) ? null : new SchemaAnnouncement(self, ownSchema);
         }
         boolean isDue = !ofCluster.isEmpty() && table.needsAnnouncement(self, ofCluster);
         return isDue ? new SchemaAnnouncement(self, ofCluster) : null;

@@ -230,7 +230,7 @@ public final class InternalLogCommands {
             } else if (DirectoryCommands.includes(command)) {
                 reply.integer(state.clients().groups().apply(command, state.machine(), context.nanos()));
             } else if (SchemaAnnouncement.isAnnouncement(command)) {
-                state.clients().schemas().apply(SchemaAnnouncement.decode(command));
+                state.announced(SchemaAnnouncement.decode(command));
                 reply.ok();
             } else if (isCompare(command)) {
                 reply.integer(context.index());

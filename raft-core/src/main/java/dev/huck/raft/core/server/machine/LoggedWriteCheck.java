@@ -33,9 +33,8 @@ final class LoggedWriteCheck {
         if (earlier != null) {
             return earlier != Outcome.ACCEPTED;
         }
-        boolean isAdditionOfNewerProgram = thrown instanceof CommandException
-                && !recordedSchema.isEmpty()
-                && recordedSchema.equals(SchemaTable.schemaOf(machine));
+        boolean isAdditionOfNewerProgram =
+                thrown instanceof CommandException && SchemaTable.isUnknownAddition(machine, command, recordedSchema);
         return isAdditionOfNewerProgram || isRoutedAsWrite(machine, command);
     }
 

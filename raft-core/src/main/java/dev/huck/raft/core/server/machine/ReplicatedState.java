@@ -7,6 +7,7 @@ import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.entry.SchemaAnnouncement;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.BackupFile;
 import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
@@ -226,10 +227,16 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
 
     private void use(Configuration to, Machine instance) {
         configuration = to;
-        AddedState.setVersion(instance, to);
         allSupportBlocking = to.members().isEmpty() || to.protocol() >= 3;
         subscriberCounts().onConfiguration(to);
         clients.schemas().onConfiguration(to);
+        AddedState.setVersion(instance, to, clients.schemas());
+    }
+
+    /** Applies a member's announcement of its schema. */
+    void announced(SchemaAnnouncement announcement) {
+        clients.schemas().apply(announcement);
+        AddedState.setVersion(machine, configuration, clients.schemas());
     }
 
     /**

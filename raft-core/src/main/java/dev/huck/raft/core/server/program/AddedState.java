@@ -25,11 +25,19 @@ public final class AddedState {
 
     private AddedState() {}
 
-    /** Tells a state machine which version a configuration uses. */
-    public static void setVersion(Machine machine, Configuration configuration) {
+    /** Tells a state machine which version a configuration uses, and which schema is recorded. */
+    public static void setVersion(Machine machine, Configuration configuration, SchemaTable schemas) {
         if (!configuration.members().isEmpty()) {
-            machine.capability(VersionAware.class).ifPresent(aware -> aware.setVersionInUse(configuration.machine()));
+            machine.capability(VersionAware.class)
+                    .ifPresent(aware -> aware.setVersionInUse(configuration.machine(), schemas.recorded()));
         }
+    }
+
+    /** See {@link VersionAware#needsEarlierSchema}. */
+    public static boolean needsEarlierSchema(Machine machine) {
+        return machine.capability(VersionAware.class)
+                .map(VersionAware::needsEarlierSchema)
+                .orElse(false);
     }
 
     /**

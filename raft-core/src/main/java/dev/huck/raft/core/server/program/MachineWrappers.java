@@ -10,6 +10,7 @@ import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.TimerOutcomes;
 import dev.huck.raft.api.UnescapedErrors;
+import dev.huck.raft.api.VersionAware;
 import dev.huck.raft.api.internal.SnapshotWithTimers;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +27,12 @@ import java.util.stream.Stream;
  */
 public final class MachineWrappers {
     private static final List<Class<?>> UNUSED_IF_HIDDEN = List.of(
-            DiskState.class, DroppedTickHandler.class, LeaseAware.class, RecreationAware.class, UnescapedErrors.class);
+            DiskState.class,
+            DroppedTickHandler.class,
+            LeaseAware.class,
+            RecreationAware.class,
+            UnescapedErrors.class,
+            VersionAware.class);
 
     private MachineWrappers() {}
 

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.server.program;
 
+import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.core.model.cluster.Configuration;
@@ -38,6 +39,14 @@ public final class SchemaTable {
 
     public static boolean hasSchema(Machine machine) {
         return MachineWrappers.schema(machine).isPresent();
+    }
+
+    /** See {@link SchemaAware#isUnknownAddition}; false if there is no schema. */
+    public static boolean isUnknownAddition(Machine machine, Command write, String recorded) {
+        return !recorded.isEmpty()
+                && MachineWrappers.schema(machine)
+                        .map(described -> described.isUnknownAddition(write, recorded))
+                        .orElse(false);
     }
 
     /** Throws {@link IncompatibleProgramException} if a state machine contradicts a recorded schema. */

@@ -43,7 +43,7 @@ class AddedStateTest {
         }
 
         @Override
-        public void setVersionInUse(int version) {}
+        public void setVersionInUse(int version, String recordedSchema) {}
 
         @Override
         public boolean addsState(int version) {

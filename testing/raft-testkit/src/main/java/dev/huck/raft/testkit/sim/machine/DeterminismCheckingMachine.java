@@ -47,6 +47,8 @@ public final class DeterminismCheckingMachine extends ForwardingMachine implemen
     /** The version in use, which a restored copy needs too; 0 until the node has told it. */
     private int version;
 
+    private String recordedSchema = "";
+
     /**
      * @param nodeName the node's name
      * @param fresh creates empty state machines, also to check that snapshots are complete
@@ -68,14 +70,15 @@ public final class DeterminismCheckingMachine extends ForwardingMachine implemen
     }
 
     @Override
-    public void setVersionInUse(int inUse) {
+    public void setVersionInUse(int inUse, String recorded) {
         version = inUse;
+        recordedSchema = recorded;
         tellVersion(delegate());
     }
 
     private void tellVersion(Machine machine) {
         if (version > 0) {
-            machine.capability(VersionAware.class).ifPresent(aware -> aware.setVersionInUse(version));
+            machine.capability(VersionAware.class).ifPresent(aware -> aware.setVersionInUse(version, recordedSchema));
         }
     }
 
@@ -84,6 +87,14 @@ public final class DeterminismCheckingMachine extends ForwardingMachine implemen
         return delegate()
                 .capability(VersionAware.class)
                 .map(aware -> aware.addsState(raised))
+                .orElse(false);
+    }
+
+    @Override
+    public boolean needsEarlierSchema() {
+        return delegate()
+                .capability(VersionAware.class)
+                .map(VersionAware::needsEarlierSchema)
                 .orElse(false);
     }
 
