@@ -59,6 +59,10 @@ final class LedgerCluster implements AutoCloseable {
         return Map.copyOf(programs);
     }
 
+    void open(int node, ClassLoader program) {
+        open(node, program, options -> {});
+    }
+
     void open(int node, ClassLoader program, Consumer<Options.Builder> more) {
         stop(node);
         try {

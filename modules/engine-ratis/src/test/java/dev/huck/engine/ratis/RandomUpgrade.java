@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.huck.engine.ratis.LedgerCluster.Alarm;
 import dev.huck.engine.ratis.LedgerCluster.Reply;
 import dev.huck.engine.ratis.LedgerModel.Step;
-import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Result;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,14 +19,12 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** One upgrade of a ledger to a changed program, with random writes before, during and after it. */
 final class RandomUpgrade {
     private static final int ACCOUNTS = 3;
-    private static final Consumer<Options.Builder> USUAL = options -> {};
 
     /** How the nodes get the new program. */
     enum Procedure {
@@ -116,7 +113,7 @@ final class RandomUpgrade {
     private void runOldProgram(boolean hasBackups) throws IOException {
         Files.createDirectories(backups());
         for (int node = 0; node < size; node++) {
-            cluster.open(node, oldProgram, hasBackups ? options -> options.backupDirectory(backups()) : USUAL);
+            cluster.open(node, oldProgram, hasBackups ? options -> options.backupDirectory(backups()) : options -> {});
             cluster.awaitReady();
         }
         if (hasBackups) {
@@ -170,7 +167,7 @@ final class RandomUpgrade {
     private void startNewProgram(List<Integer> nodes) {
         for (int node : nodes) {
             upgraded.add(node);
-            cluster.open(node, newProgram, USUAL);
+            cluster.open(node, newProgram);
         }
         cluster.awaitReady();
         check();
@@ -280,7 +277,7 @@ final class RandomUpgrade {
         members.addAll(allNodes());
         for (int node : members) {
             if (!oldProgram.equals(cluster.programs().get(node))) {
-                cluster.open(node, oldProgram, USUAL);
+                cluster.open(node, oldProgram);
             }
         }
         boolean mustRecover = members.size() == 1 || 2 * upgraded.size() < members.size();
