@@ -45,7 +45,12 @@ final class JsonStateCodec {
             .visibility(PropertyAccessor.ALL, Visibility.NONE)
             .visibility(PropertyAccessor.FIELD, Visibility.ANY)
             .enable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
-            .addModules(new JavaTimeModule(), new Jdk8Module(), new RecordKeyModule(), SinceModule.NEWEST)
+            .addModules(
+                    new JavaTimeModule(),
+                    new Jdk8Module(),
+                    new RecordKeyModule(),
+                    new JsonTreeModule(),
+                    SinceModule.NEWEST)
             // The earlier module's serializers run first, so the index gets a set itself and not its sorted copy.
             .addModules(new RestoreHintModule(), new DeterministicOrderModule(), new LosslessReadModule())
             .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.ObjectIdGenerators;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.StateChecksum;
@@ -193,6 +195,35 @@ class JsonChecksumTest {
         restored.restore(new DataInputStream(new ByteArrayInputStream(snapshot)));
         assertEquals(
                 checksum(new Mixed(), Mixed::fill).values(), checksum(restored).values());
+    }
+
+    static final class Documents {
+        final List<ObjectNode> all = new ArrayList<>();
+
+        ObjectNode add() {
+            all.add(JsonNodeFactory.instance.objectNode());
+            return all.get(all.size() - 1);
+        }
+
+        void fill() {
+            add().put("price", new BigDecimal("1.5")).put("weight", 0.1f).put("photo", new byte[] {1});
+            add().putArray("readings").add(Double.NaN).add(new BigDecimal("100"));
+        }
+    }
+
+    @Test
+    void aRestoredJsonTreeEqualsTheRunningOneAlthoughItsNodesHaveOtherClasses() throws IOException {
+        byte[] snapshot = JsonStates.save(new Documents(), Documents::fill);
+        Machine restored = Machines.json(new Documents(), commands -> {});
+        restored.restore(new DataInputStream(new ByteArrayInputStream(snapshot)));
+        assertEquals(
+                checksum(new Documents(), Documents::fill).values(),
+                checksum(restored).values());
+        assertEquals(
+                Optional.of("all[*][*]"),
+                checksum(new Documents(), documents -> documents.add().put("price", 1.5))
+                        .firstDifference(checksum(
+                                new Documents(), documents -> documents.add().put("price", 2.5))));
     }
 
     @Test
