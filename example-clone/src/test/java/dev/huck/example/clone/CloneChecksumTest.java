@@ -20,6 +20,7 @@ import dev.huck.raft.api.StateChecksum;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -333,6 +334,18 @@ class CloneChecksumTest {
         assertNotEquals(
                 before,
                 replica.run("SETRANGE string " + (value.length - 1) + " 1").checksum());
+    }
+
+    @Test
+    void snapshotDoesNotCopyALongValueWithADeadline() throws IOException, ReflectiveOperationException {
+        byte[] value = new byte[8 << 20];
+        Snapshot snapshot = new Replica()
+                .run(Command.of("SET", "string", value, "EX", 9))
+                .machine
+                .snapshot();
+        long allocated = allocatedBytes();
+        snapshot.writeTo(new DataOutputStream(OutputStream.nullOutputStream()));
+        assertTrue(allocatedBytes() - allocated < value.length / 4);
     }
 
     /** Uses reflection, because the clone's module does not read {@code jdk.management}. */

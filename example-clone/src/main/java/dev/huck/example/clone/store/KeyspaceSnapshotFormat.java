@@ -248,7 +248,7 @@ public final class KeyspaceSnapshotFormat {
                 writeBytes(key, 0, key.length);
                 if (marked) {
                     out.writeInt(MARKED);
-                    write(StoredValue.decode(Arrays.copyOfRange(bytes, offset, offset + length)));
+                    writeMarked(bytes, offset, length);
                 } else {
                     writeBytes(bytes, offset, length);
                 }
@@ -268,18 +268,22 @@ public final class KeyspaceSnapshotFormat {
             out.write(bytes, offset, length);
         }
 
-        private void write(StoredValue value) throws IOException {
-            out.writeByte(value.kind().code);
-            out.writeLong(value.deadline());
-            if (!value.hasCollection()) {
-                writeBytes(value.content(), 0, value.content().length);
+        /** Writes an encoded {@link StoredValue} in place, because the heap may not hold a copy of a long string. */
+        private void writeMarked(byte[] bytes, int offset, int length) throws IOException {
+            out.writeByte(StoredValue.kind(bytes[offset]).code);
+            out.writeLong(StoredValue.deadline(bytes, offset));
+            int start = offset + StoredValue.start(bytes[offset]);
+            int contentLength = offset + length - start;
+            long collection = StoredValue.collection(bytes, offset);
+            if (collection == StoredValue.NO_COLLECTION) {
+                writeBytes(bytes, start, contentLength);
                 return;
             }
-            // The collection number is omitted because it differs between nodes.
-            byte[] content = value.withCollection(StoredValue.NO_COLLECTION).content();
-            writeBytes(content, 0, content.length);
-            out.writeLong(CollectionElementStore.size(elements, value.collection()));
-            CollectionElementStore.visit(elements, value.collection(), this::element);
+            out.writeInt(contentLength);
+            out.writeLong(StoredValue.NO_COLLECTION); // The collection's number differs between nodes.
+            out.write(bytes, start + Long.BYTES, contentLength - Long.BYTES);
+            out.writeLong(CollectionElementStore.size(elements, collection));
+            CollectionElementStore.visit(elements, collection, this::element);
         }
 
         private boolean element(byte[] key, boolean marked, byte[] bytes, int offset, int length) {
