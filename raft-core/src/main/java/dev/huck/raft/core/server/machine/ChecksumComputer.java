@@ -108,6 +108,7 @@ public final class ChecksumComputer {
             return null; // A store has one checkpoint at a time.
         }
         if (disk != null) {
+            disk.cancelCheckpoint();
             try {
                 disk.commit(state.engineState());
             } catch (IOException e) {

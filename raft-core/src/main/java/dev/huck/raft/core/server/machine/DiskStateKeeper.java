@@ -270,20 +270,23 @@ public final class DiskStateKeeper {
         }
     }
 
-    /** Returns a view of a checkpoint that is cancelled before the store is cleared or closed. */
+    /**
+     * Returns a view of a checkpoint that is cancelled before the store is cleared or closed. Call {@link #cancelCheckpoint}
+     * before capturing that checkpoint.
+     */
     Snapshot track(Snapshot captured) {
         return track(captured, () -> {});
     }
 
     /** Like {@link #track(Snapshot)}, for a checkpoint that {@code onCancel} ends. */
     synchronized Snapshot track(Snapshot captured, Runnable onCancel) {
-        cancelCheckpoint(); // The previous checkpoint is written, but its thread may not have discarded it yet.
         CancellableSnapshot tracked = new CancellableSnapshot(captured, onCancel);
         checkpoint = tracked;
         return tracked;
     }
 
-    private synchronized void cancelCheckpoint() {
+    /** Ends and discards the previous checkpoint, because a store may support only one at a time. */
+    synchronized void cancelCheckpoint() {
         if (checkpoint != null) {
             checkpoint.discard();
             checkpoint = null;

@@ -76,6 +76,7 @@ public final class SnapshotTaker {
     public void capture() {
         DiskStateKeeper disk = state.disk();
         if (disk != null) {
+            disk.cancelCheckpoint(); // A checksum gives way to a snapshot.
             commit(disk);
         }
         Snapshot captured;
