@@ -94,7 +94,8 @@ public final class DivergenceStatus {
         if (own != null && !isRebuilt) {
             return state + " differs from that on the other nodes (" + own.location() + "), so the node "
                     + (isUnrecoverable
-                            ? "does not serve the group: if its program has changed, start the previous program; otherwise"
+                            ? "does not serve the group. If the nodes run different programs, it may be the only node with"
+                                    + " the right data: keep its directory, and start all nodes with the previous program. Otherwise"
                                     + " empty its directory and let it join again."
                             : "is rebuilding it.");
         }

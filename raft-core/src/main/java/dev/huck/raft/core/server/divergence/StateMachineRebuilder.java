@@ -134,9 +134,7 @@ public final class StateMachineRebuilder {
         long first = again ? 0 : discardSuspectSnapshots(index, base);
         boolean isUnrecoverable = first == 0;
         state.takeOutOfService("MACHINE this node's state differs from the others' from index " + index + " on"
-                + (isUnrecoverable
-                        ? ": it serves nothing until its directory is emptied and it joins again"
-                        : " and is being rebuilt")
+                + (isUnrecoverable ? " and can't be rebuilt (see RAFT HEALTH)" : " and is being rebuilt")
                 + "; nothing was done, ask another node");
         listener.changed();
         replicator.machineDistrusted(); // This call makes the replicator disregard an earlier restart notification.
