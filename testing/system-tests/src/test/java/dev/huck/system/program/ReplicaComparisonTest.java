@@ -5,25 +5,35 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.harness.Await;
+import dev.huck.harness.FileBackedCounter;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.ComparableState;
+import dev.huck.raft.api.ForwardingMachine;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.NodeProblem;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.StateChecksum;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import dev.huck.raft.testkit.cluster.TestGroup;
 import java.io.DataInput;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -155,6 +165,83 @@ class ReplicaComparisonTest {
     }
 
     @Test
+    void groupsWaitTogetherForANodeThatIsDownAndADifferenceIsNamedFirst() {
+        try (TestCluster cluster = TestCluster.of(3, this::unreliableBank).start()) {
+            for (int i = 0; i < 10; i++) {
+                cluster.createGroup("branch" + i, "default", 0, 1, 2);
+            }
+            TestGroup last = cluster.createGroup("west", "default", 0, 1);
+            isNextFeeWrong.set(true);
+            last.send("pay");
+            cluster.kill(2);
+            long start = System.nanoTime();
+            String error = compare(cluster.node(0));
+            assertTrue(error.startsWith("ERR group west: the state on node"), error);
+            assertTrue(error.endsWith("and 2 more groups"), error);
+            assertTrue(System.nanoTime() - start < TimeUnit.SECONDS.toNanos(50), "eleven waits of five seconds");
+        }
+    }
+
+    @Test
+    void storeOnDiskHasOneCheckpointAtATimeAndItsChecksumEndsBeforeItIsClosed() throws Exception {
+        Map<FileBackedCounter, AtomicInteger> checkpoints = new ConcurrentHashMap<>();
+        List<String> faults = new CopyOnWriteArrayList<>();
+        Semaphore begun = new Semaphore(0);
+        try (TestCluster cluster = TestCluster.of(2, () -> {
+                    FileBackedCounter store = new FileBackedCounter();
+                    AtomicInteger open = checkpoints.computeIfAbsent(store, any -> new AtomicInteger());
+                    return new ForwardingMachine(store) {
+                        @Override
+                        public Optional<ComparableState> comparableState() {
+                            if (open.incrementAndGet() > 1) {
+                                faults.add("a second checkpoint");
+                            }
+                            return Optional.of(new ComparableState() {
+                                @Override
+                                public void addTo(StateChecksum checksum) {
+                                    begun.release();
+                                    while (true) { // Only a cancellation ends this checksum.
+                                        checksum.part("count").add(0);
+                                        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+                                    }
+                                }
+
+                                @Override
+                                public void discard() {
+                                    if (store.calls("close") > 0) {
+                                        faults.add("a checkpoint of a closed store");
+                                    }
+                                    open.decrementAndGet();
+                                }
+                            });
+                        }
+
+                        @Override
+                        public Snapshot snapshot() {
+                            if (open.get() > 0) {
+                                faults.add("a snapshot beside a checksum");
+                            }
+                            return super.snapshot();
+                        }
+                    };
+                })
+                .options(options -> options.compareInterval(Duration.ZERO))
+                .start()) {
+            cluster.send("incr");
+            var unused = cluster.node(0).client().send("raft", "compare");
+            begun.acquire(2);
+            try (Client client = cluster.node(0).client()) {
+                assertFalse(client.send("raft", "snapshot", "now")
+                        .toCompletableFuture()
+                        .join()
+                        .isError());
+            }
+        }
+        assertEquals(List.of(), faults);
+        assertTrue(checkpoints.values().stream().allMatch(open -> open.get() == 0));
+    }
+
+    @Test
     void restartWithAChangedProgramIsNoticedWithoutTrafficAndThePreviousProgramHeals() throws Exception {
         AtomicLong feeOfNext = new AtomicLong(1);
         try (TestCluster cluster = TestCluster.of(3, () -> {
@@ -167,7 +254,7 @@ class ReplicaComparisonTest {
             cluster.kill(2);
             feeOfNext.set(2);
             cluster.restart(2);
-            awaitDifference(cluster.node(0), "'fees'", "does not serve");
+            awaitDifference(cluster.node(0), "'fees'", "does not serve", "keep its directory");
             assertContains(call(cluster.node(2), "fees"), "MACHINE");
             assertContains(compare(cluster.node(0)), "incomplete");
             assertEquals(1, cluster.send("fees").asLong());

@@ -14,10 +14,13 @@ import dev.huck.raft.core.server.acl.AclUser;
 import dev.huck.raft.core.server.connection.GroupChannel;
 import dev.huck.raft.core.server.connection.GroupContext;
 import dev.huck.raft.core.server.connection.LocalClient;
+import dev.huck.raft.core.server.divergence.StateComparer;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -25,14 +28,18 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** {@code RAFT COMPARE}: has the replicas of each group compare their states, one group after the other. */
+/** {@code RAFT COMPARE}: has the replicas of each group compare their states. */
 final class CompareCommand {
     private static final int MAX_NAMED_FAILURES = 10;
 
+    /** Each group waits some seconds for a node that is down, which would add up to minutes if they took turns. */
+    private static final int MAX_CONCURRENT_GROUPS = 32;
+
     private final GroupChannel client;
     private final Queue<String> remaining;
-    private final List<String> failures = new ArrayList<>();
+    private final Map<String, String> failuresByGroup = new TreeMap<>();
     private final CompletableFuture<Consumer<Reply>> done = new CompletableFuture<>();
+    private int running;
 
     private CompareCommand(GroupChannel client, List<String> groups) {
         this.client = client;
@@ -78,25 +85,30 @@ final class CompareCommand {
                     : List.of(context.name());
         }
         CompareCommand run = new CompareCommand(client, groups);
-        run.next();
+        run.startMore();
         return run.done;
     }
 
     /** State machine thread only. */
-    private void next() {
-        String group = remaining.poll();
-        if (group == null) {
-            done.complete(failures.isEmpty() ? Reply::ok : reply -> reply.error(error()));
-            return;
+    private void startMore() {
+        while (running < MAX_CONCURRENT_GROUPS && !remaining.isEmpty()) {
+            String group = remaining.remove();
+            running++;
+            var unused = compare(group)
+                    .whenComplete((equal, failure) -> client.runner().execute(() -> onCompared(group, failure)));
         }
-        var unused = compare(group)
-                .whenComplete((equal, failure) -> client.runner().execute(() -> {
-                    if (failure != null) {
-                        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-                        failures.add(describe(group, String.valueOf(cause == null ? failure : cause.getMessage())));
-                    }
-                    next();
-                }));
+        if (running == 0) {
+            done.complete(failuresByGroup.isEmpty() ? Reply::ok : reply -> reply.error(error()));
+        }
+    }
+
+    private void onCompared(String group, @Nullable Throwable failure) {
+        if (failure != null) {
+            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            failuresByGroup.put(group, describe(group, String.valueOf(cause == null ? failure : cause.getMessage())));
+        }
+        running--;
+        startMore();
     }
 
     /** The group may have no replica on this node, so it is asked as a client would. */
@@ -107,12 +119,13 @@ final class CompareCommand {
         }
         try {
             Client other = LocalClient.withoutAudit(context.groups().client(group));
-            return other.send("raft", "compare", group).thenAccept(result -> {
-                other.close();
-                if (result instanceof Result.Error error) {
-                    throw new CommandException(error.message());
-                }
-            });
+            return other.send("raft", "compare", group)
+                    .whenComplete((result, failure) -> other.close())
+                    .thenAccept(result -> {
+                        if (result instanceof Result.Error error) {
+                            throw new CommandException(error.message());
+                        }
+                    });
         } catch (CommandException | HuckException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -125,6 +138,10 @@ final class CompareCommand {
     }
 
     private String error() {
+        // A node that is down fails many groups, and must not hide the one group whose states differ.
+        List<String> failures = failuresByGroup.values().stream()
+                .sorted(Comparator.comparing(failure -> !failure.contains(StateComparer.DIFFERS)))
+                .toList();
         int unnamed = failures.size() - MAX_NAMED_FAILURES;
         return "ERR " + String.join("; ", unnamed > 0 ? failures.subList(0, MAX_NAMED_FAILURES) : failures)
                 + (unnamed > 0 ? "; and " + unnamed + " more groups" : "");

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * thread only, unless stated otherwise.
  */
 public final class StateComparer {
+    /** Is part of each error of {@link #compare} that reports a difference. */
+    public static final String DIFFERS = " differs from that on ";
+
     private static final long FIRST_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The group's log, as far as the comparer needs it. The stages may complete on any thread. */
@@ -360,9 +363,8 @@ public final class StateComparer {
         }
         if (divergence != null) {
             String who = divergence.outlier() != 0
-                    ? status.nodes(List.of(divergence.outlier())) + " differs from that on the other nodes"
-                    : status.nodes(divergence.others()) + " differs from that on "
-                            + status.nodes(List.of(channel.self()));
+                    ? status.nodes(List.of(divergence.outlier())) + DIFFERS + "the other nodes"
+                    : status.nodes(divergence.others()) + DIFFERS + status.nodes(List.of(channel.self()));
             fail(ended, "ERR the state on " + who + " (" + divergence.location() + "): see RAFT HEALTH");
         } else if (!comparison.missingMembers().isEmpty()) {
             fail(
