@@ -20,6 +20,9 @@ final class ComparisonScheduler {
     /** A replica can't foresee when it will lead, or when its group will have a write. */
     private static final long MAX_CHECK_DELAY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** A checksum may always fail, or the only other member may be down for long. That member asks itself when it returns. */
+    private static final int MAX_ATTEMPTS_ALONE = 5;
+
     /** 0 turns the comparisons off. */
     private final long intervalNanos;
 
@@ -30,6 +33,7 @@ final class ComparisonScheduler {
     /** Whether this replica has loaded or computed state that no comparison has covered. */
     private boolean isUnverified;
 
+    private int attemptsAlone;
     private long retryNanos = MIN_DELAY_NANOS;
     private long nextRequestAt;
 
@@ -44,6 +48,7 @@ final class ComparisonScheduler {
     void requireVerification(long now) {
         isUnverified = true;
         retryNanos = MIN_DELAY_NANOS;
+        attemptsAlone = 0;
         nextRequestAt = now;
     }
 
@@ -91,6 +96,14 @@ final class ComparisonScheduler {
     void onVerified() {
         isUnverified = false;
         retryNanos = MIN_DELAY_NANOS;
+        attemptsAlone = 0;
+    }
+
+    /** Reports that a comparison at this replica's request had no two checksums. An idle group's log must not grow for ever. */
+    void onComparedWithNobody() {
+        if (++attemptsAlone == MAX_ATTEMPTS_ALONE) {
+            onVerified();
+        }
     }
 
     /** Returns when to ask again whether a comparison is due. */

@@ -102,7 +102,7 @@ public final class DivergenceStatus {
         if (!undecided.isEmpty()) {
             return state + " differs from that on " + nodes(undecided.keySet()) + " ("
                     + undecided.values().iterator().next().location()
-                    + "), and no majority shows which is right: decide that, and let the other nodes join again with empty"
+                    + "), and no majority shows that a single node is wrong: decide that, and let the other nodes join again with empty"
                     + " directories.";
         }
         return own != null && clock.getAsLong() - rebuiltAt < REBUILD_REPORTED_NANOS

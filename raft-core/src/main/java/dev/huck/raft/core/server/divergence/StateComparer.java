@@ -360,6 +360,8 @@ public final class StateComparer {
         StateDivergence divergence = comparison.anyDivergence();
         if (comparison.isConclusive()) {
             scheduler.onVerified();
+        } else if (comparison.divergence() == null) {
+            scheduler.onComparedWithNobody();
         }
         if (divergence != null) {
             String who = divergence.outlier() != 0

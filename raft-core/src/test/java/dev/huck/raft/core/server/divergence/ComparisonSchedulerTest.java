@@ -45,6 +45,16 @@ class ComparisonSchedulerTest {
     }
 
     @Test
+    void replicaThatIsNeverComparedStopsAsking() {
+        scheduler.requireVerification(0);
+        for (int attempt = 0; attempt < 5; attempt++) {
+            assertTrue(scheduler.isVerificationDue(0));
+            scheduler.onComparedWithNobody();
+        }
+        assertFalse(scheduler.isVerificationDue(6_000 * SECOND));
+    }
+
+    @Test
     void intervalOfZeroLeavesOnlyTheCommand() {
         ComparisonScheduler off = new ComparisonScheduler(Duration.ZERO, cost, 0);
         off.requireVerification(0);
