@@ -47,6 +47,10 @@ final class BackupWriter {
     /** Followers wait longer by this part of the interval, so that a shared folder usually gets one backup. */
     private static final int FOLLOWER_DELAY_DIVISOR = 4;
 
+    /** After this many backups within an interval, a start gets its backup only once it has lasted for this part of the interval. */
+    private static final int MAX_PROMPT_BACKUPS = 10;
+
+    private final long createdAt = System.nanoTime();
     private final Path folder;
     private final long cluster;
     private final Options options;
@@ -68,6 +72,7 @@ final class BackupWriter {
     private volatile Duration initialAge = Duration.ZERO;
 
     private boolean hasListed;
+    private boolean isRestartingOften;
 
     /** The replicated time of the newest backup while that is the one that was there at the start; otherwise null. */
     private @Nullable Long initialStamp;
@@ -82,6 +87,12 @@ final class BackupWriter {
         Duration age() {
             return Duration.ofNanos(System.nanoTime() - since);
         }
+    }
+
+    private interface SnapshotSource {
+        /** Returns null if the snapshot is not ready yet. */
+        @Nullable
+        SnapshotInfo get() throws IOException;
     }
 
     BackupWriter(
@@ -166,7 +177,30 @@ final class BackupWriter {
     /** Whether a restore from the newest backup would replay writes of two programs, which neither may be able to repeat. */
     private boolean precedesThisProgram() {
         SeenBackup seen = newestSeen;
-        return seen != null && seen.index() < lastIndexOfEarlierProgram.getAsLong();
+        Duration delay = isRestartingOften ? options.backupInterval().dividedBy(MAX_PROMPT_BACKUPS) : Duration.ZERO;
+        return seen != null
+                && seen.index() < lastIndexOfEarlierProgram.getAsLong()
+                && Duration.ofNanos(System.nanoTime() - createdAt).compareTo(delay) >= 0;
+    }
+
+    /** Copies the snapshot that this process started with. A new one might include wrong writes of a changed program. */
+    private void backUpStart(ArchiveFolder archive, long writer, @Nullable CompletableFuture<Long> requested)
+            throws IOException {
+        SnapshotInfo start = snapshots.all().stream()
+                .filter(snapshot -> snapshot.position().index() == lastIndexOfEarlierProgram.getAsLong())
+                .findFirst()
+                .orElse(null);
+        List<ArchiveFolder.Backup> backups = archive.backups();
+        if (start != null && backups.size() >= MAX_PROMPT_BACKUPS) {
+            isRestartingOften = backups.get(backups.size() - MAX_PROMPT_BACKUPS)
+                    .readHeaderIfIntact()
+                    .map(older -> Duration.ofNanos(start.stamp() - older.stamp()))
+                    .filter(span -> span.compareTo(options.backupInterval()) < 0)
+                    .isPresent();
+        }
+        if (precedesThisProgram()) {
+            writeOrFreeSpace(archive, writer, 0, () -> start == null ? newSnapshot(requested) : start);
+        }
     }
 
     private boolean isTooOld(NodeStatus status) {
@@ -196,9 +230,11 @@ final class BackupWriter {
         }
         boolean canCover = status.appliedIndex() >= mustCover;
         if (mustCover > 0 && canCover) {
-            writeOrFreeSpace(archive, status.storeId(), mustCover, requested);
-        } else if (newest == null || isTooOld(status) || precedesThisProgram() || hasOlderVersion(newest, status)) {
-            writeOrFreeSpace(archive, status.storeId(), 0, requested);
+            writeOrFreeSpace(archive, status.storeId(), mustCover, () -> newSnapshot(requested));
+        } else if (newest == null || isTooOld(status) || hasOlderVersion(newest, status)) {
+            writeOrFreeSpace(archive, status.storeId(), 0, () -> newSnapshot(requested));
+        } else if (precedesThisProgram()) {
+            backUpStart(archive, status.storeId(), requested);
         }
         if (canCover && pendingSnapshot == null) {
             checkedDiscontinuities = discontinuities;
@@ -222,12 +258,10 @@ final class BackupWriter {
         return run.isBroken() ? run.next() : missing;
     }
 
-    /** @param requested the completed snapshot that the previous call has left; null for none */
-    private void writeOrFreeSpace(
-            ArchiveFolder archive, long writer, long mustCover, @Nullable CompletableFuture<Long> requested)
+    private void writeOrFreeSpace(ArchiveFolder archive, long writer, long mustCover, SnapshotSource source)
             throws IOException {
         try {
-            write(writer, mustCover, requested);
+            write(writer, mustCover, source);
         } catch (IOException e) {
             try {
                 SeenBackup seen = newestSeen;
@@ -239,7 +273,7 @@ final class BackupWriter {
         }
     }
 
-    private void write(long writer, long mustCover, @Nullable CompletableFuture<Long> requested) throws IOException {
+    private void write(long writer, long mustCover, SnapshotSource source) throws IOException {
         Path temporary = BackupRetention.temporaryFile(folder, writer);
         if (Files.getFileStore(folder).getUsableSpace() < snapshots.newestBytes()) {
             throw new IOException(folder + " has no space for " + snapshots.newestBytes() + " bytes");
@@ -248,8 +282,7 @@ final class BackupWriter {
         try {
             // The file is created first, so that an unusable folder costs no snapshot.
             try (FileChannel channel = ArchiveFiles.create(temporary)) {
-                SnapshotInfo snapshot =
-                        awaitSnapshot(requested == null ? admin.snapshot().toCompletableFuture() : requested);
+                SnapshotInfo snapshot = source.get();
                 if (snapshot == null) {
                     return;
                 }
@@ -279,8 +312,13 @@ final class BackupWriter {
         retention.apply(archive, index, Duration.ZERO);
     }
 
-    /** Returns null if the snapshot is left for a later call. */
-    private @Nullable SnapshotInfo awaitSnapshot(CompletableFuture<Long> taken) throws IOException {
+    /**
+     * Returns null if the snapshot is left for a later call.
+     *
+     * @param requested the completed snapshot that the previous call has left; null for none
+     */
+    private @Nullable SnapshotInfo newSnapshot(@Nullable CompletableFuture<Long> requested) throws IOException {
+        CompletableFuture<Long> taken = requested == null ? admin.snapshot().toCompletableFuture() : requested;
         long start = System.nanoTime();
         while (!taken.isDone()) {
             checkRunning();
