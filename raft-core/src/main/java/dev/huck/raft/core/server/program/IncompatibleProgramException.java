@@ -78,8 +78,8 @@ public final class IncompatibleProgramException extends RuntimeException {
         return new IncompatibleProgramException(
                 difference + ". Start the previous program again, and let the new"
                         + " behaviour depend on context.version(); see 'Changing a program' in the guide. If the program"
-                        + " is unchanged, it is not deterministic. To continue with the new outcome and thus with other"
-                        + " data, delete " + files,
+                        + " is unchanged, it is not deterministic, or a read changes its state. To continue with the"
+                        + " new outcome and thus with other data, delete " + files,
                 null);
     }
 
