@@ -17,15 +17,19 @@ import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.ForwardingMachine;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.RestorePoint;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.Role;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.core.node.AbstractNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -102,6 +106,92 @@ class VerifiedReplayTest {
             moveToEmptyCluster();
             cluster.open(0, dearer, options -> options.restore(backups));
             assertEquals("[7, 150] 15", cluster.readOwnState(0, "report"));
+        }
+
+        @Test
+        void backupAfterARestartHasNoWriteOfTheNewProgram() throws IOException {
+            Path backups = startWithBackups();
+            sell();
+            cluster.stop(0);
+            String name = snapshots().get(snapshots().size() - 1).toString();
+            long start = Long.parseLong(name.substring(name.lastIndexOf('-') + 1));
+            cluster.open(0, dearer, options -> options.backupDirectory(backups));
+            cluster.send(0, "pay", "more");
+            ProgramCluster.await(() -> files(backups, ".*\\.backup").size() == 2);
+            assertEquals(1, files(backups, ".*\\D0*" + start + "\\.backup").size());
+        }
+
+        @Test
+        @Tag("long")
+        void restartLoopDoesNotFillTheBackupFolder() throws IOException {
+            Path backups = startWithBackups();
+            for (int count = 2; count <= 10; count++) {
+                int expected = count;
+                cluster.send(0, "pay", "again");
+                cluster.open(0, original, options -> options.backupDirectory(backups));
+                ProgramCluster.await(() -> files(backups, ".*\\.backup").size() == expected);
+            }
+            cluster.send(0, "pay", "again");
+            cluster.stop(0);
+            long start = System.nanoTime();
+            Duration interval = Duration.ofMinutes(1);
+            cluster.open(
+                    0, original, options -> options.backupDirectory(backups).backupInterval(interval));
+            ProgramCluster.await(() -> files(backups, ".*\\.backup").size() == 11);
+            assertTrue(System.nanoTime() - start >= interval.toNanos() / 10);
+        }
+
+        @Test
+        void previousProgramRepairsANodeAlthoughAnEarlierChangeHadNoVersion() {
+            for (int node = 0; node < 3; node++) {
+                cluster.start(node, original);
+            }
+            cluster.send(0, "pay", "five");
+            cluster.readOwnState(1, "report");
+            cluster.readOwnState(2, "report");
+            for (int node = 0; node < 3; node++) {
+                cluster.start(node, dearer);
+            }
+            cluster.stop(2);
+            cluster.send(0, "pay", "ten");
+            Program wrong = new Program(200, 20);
+            cluster.open(2, wrong, options -> {});
+            ProgramCluster.await(() -> wrong.writes().get() >= 2); // The second execution is that of the rebuild.
+            cluster.start(2, dearer);
+            assertEquals("[] 15", cluster.readOwnState(2, "report"));
+        }
+
+        @Test
+        void rebuildDoesNotGoBackToAVersionThatTheProgramHasDropped() {
+            for (int node = 0; node < 3; node++) {
+                cluster.start(node, unverified(original, 1, 1));
+            }
+            cluster.send(0, "pay", "in version 1");
+            for (int node = 0; node < 3; node++) {
+                cluster.start(node, unverified(original, 1, 2));
+            }
+            cluster.awaitVersion(2);
+            cluster.stop(2);
+            cluster.send(0, "pay", "in version 2");
+            Node wrong = cluster.open(2, unverified(dearer, 2, 2), options -> {});
+            ProgramCluster.await(
+                    () -> dearer.writes().get() >= 2 || wrong.status().role() == Role.SHUTDOWN);
+            cluster.start(2, unverified(original, 2, 2));
+            assertEquals("[] 10", cluster.readOwnState(2, "report"));
+        }
+
+        private static Supplier<Machine> unverified(Program program, int oldestVersion, int newestVersion) {
+            return () -> new ForwardingMachine(program.get()) {
+                @Override
+                public boolean isReplayVerified() {
+                    return false;
+                }
+
+                @Override
+                public VersionRange versions() {
+                    return new VersionRange(oldestVersion, newestVersion);
+                }
+            };
         }
 
         @Test

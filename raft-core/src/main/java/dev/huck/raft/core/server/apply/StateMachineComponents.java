@@ -133,7 +133,8 @@ final class StateMachineComponents {
         DivergenceStatus divergence =
                 new DivergenceStatus(self, replica == null ? Groups.DEFAULT : replica.group(), env::nanoTime);
         shared.host().problems().add(NodeProblem.Kind.DIVERGED, divergence::describe);
-        rebuilder = new StateMachineRebuilder(inbox, state, executor, replicator, listener, divergence);
+        rebuilder = new StateMachineRebuilder(
+                inbox, state, executor, replicator, listener, divergence, persistence::lastIndexOfEarlierProgram);
         ChecksumComputer checksums = new ChecksumComputer(
                 state,
                 snapshotThread,

@@ -12,6 +12,7 @@ import dev.huck.raft.core.server.machine.ReplicatedStateListener;
 import dev.huck.raft.core.server.machine.WriteExecutor;
 import dev.huck.raft.core.server.program.IncompatibleProgramException;
 import java.io.IOException;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
 /**
@@ -30,6 +31,7 @@ public final class StateMachineRebuilder {
     private final Replicator replicator;
     private final ReplicatedStateListener listener;
     private final DivergenceStatus status;
+    private final LongSupplier lastIndexOfEarlierProgram;
 
     private long backOff = MIN_BACK_OFF_NANOS;
     private boolean rebuildScheduled;
@@ -49,14 +51,17 @@ public final class StateMachineRebuilder {
     /** Whether the node is stopping, so that no rebuild starts. Thread-safe. */
     private volatile boolean stopped;
 
+    /** @param lastIndexOfEarlierProgram returns the index up to which this program may be unable to repeat the writes */
     public StateMachineRebuilder(
             BatchExecutor inbox,
             ReplicatedState state,
             WriteExecutor executor,
             Replicator replicator,
             ReplicatedStateListener listener,
-            DivergenceStatus status) {
+            DivergenceStatus status,
+            LongSupplier lastIndexOfEarlierProgram) {
         this.status = status;
+        this.lastIndexOfEarlierProgram = lastIndexOfEarlierProgram;
         this.inbox = inbox;
         this.state = state;
         this.executor = executor;
@@ -165,7 +170,7 @@ public final class StateMachineRebuilder {
      * @return the index from which the snapshots were discarded; 0 if the state can't be rebuilt
      */
     private long discardSuspectSnapshots(long index, long base) {
-        long earliest = index == differingChecksumIndex ? Math.min(index, equalIndex + 1) : index;
+        long earliest = index == differingChecksumIndex ? Math.min(index, lastKeptIndex() + 1) : index;
         try {
             for (long first = earliest; first <= index; first = state.indexAfterSnapshotFrom(first)) {
                 if (state.discardSnapshotsFrom(first, base)) {
@@ -176,6 +181,15 @@ public final class StateMachineRebuilder {
             LOG.error("can't discard the snapshots of the diverged state", e);
         }
         return 0;
+    }
+
+    /**
+     * Returns the index up to which snapshots stay although the checksums differ. The snapshot of the start stays if a later write
+     * may be the cause, because no program may be able to compute that state again.
+     */
+    private long lastKeptIndex() {
+        long start = executor.outcomes().lastStepIndex() > 0 ? lastIndexOfEarlierProgram.getAsLong() : 0;
+        return Math.max(equalIndex, Math.max(start, state.indexAfterDroppedVersions()));
     }
 
     private void scheduleRebuild() {

@@ -379,6 +379,17 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
         return true;
     }
 
+    /** Returns the index of the oldest snapshot after which no write has a version that the program has dropped; 0 for none. */
+    public long indexAfterDroppedVersions() {
+        int oldest = machine.versions().oldest();
+        return snapshots.all().stream()
+                .filter(info ->
+                        oldest > 1 && !info.isMarker() && info.configuration().machine() >= oldest)
+                .mapToLong(info -> info.position().index())
+                .min()
+                .orElse(0);
+    }
+
     /** Returns the index after the oldest snapshot that includes the given entry; {@link Long#MAX_VALUE} if none does. */
     public long indexAfterSnapshotFrom(long entry) {
         return snapshots.all().stream()
