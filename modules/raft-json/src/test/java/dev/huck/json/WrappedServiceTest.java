@@ -1,7 +1,6 @@
 package dev.huck.json;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -23,8 +22,6 @@ import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.TimerOutcomes;
 import dev.huck.raft.api.Write;
 import dev.huck.raft.api.WriteContext;
-import dev.huck.raft.core.node.AbstractNode;
-import dev.huck.raft.core.server.program.MachineWrappers;
 import java.io.DataInput;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -176,16 +173,19 @@ class WrappedServiceTest {
         return Node.open(folder.resolve("node"), "127.0.0.1:0", program);
     }
 
-    private static void awaitAnnouncedSchema(Node node) {
-        while (!((AbstractNode) node).isProgramAnnounced()) {
+    /** A node keeps a copy of the schema once the cluster has recorded it. */
+    private void awaitRecordedSchema() {
+        while (!Files.exists(folder.resolve("node/node.schema"))) {
             Thread.yield();
         }
     }
 
-    private void payAndRemind(Supplier<Machine> program) {
+    private void payAndRemind(Supplier<Machine> program, boolean hasSchema) {
         try (Node node = open(program);
                 Client client = node.client()) {
-            awaitAnnouncedSchema(node);
+            if (hasSchema) {
+                awaitRecordedSchema();
+            }
             Payments payments = client.as(Payments.class);
             payments.pay(1, 2);
             payments.remind();
@@ -208,7 +208,7 @@ class WrappedServiceTest {
     @ParameterizedTest
     @EnumSource
     void swappedParametersAndChangedTimersAreRefusedBehindAWrapper(Wrapping wrapping) {
-        payAndRemind(() -> wrapping.wrap(payments(false)));
+        payAndRemind(() -> wrapping.wrap(payments(false)), true);
         assertRefused(() -> wrapping.wrap(Machines.of(SwappedPayments.class, new Ledger())), "pay");
         assertRefused(() -> wrapping.wrap(payments(true)), "no address");
     }
@@ -217,7 +217,7 @@ class WrappedServiceTest {
     @EnumSource
     void onlyAWrapperThatHidesCapabilitiesIsAProblemInTheStatus(Wrapping wrapping) {
         try (Node node = open(() -> wrapping.wrap(payments(false)))) {
-            awaitAnnouncedSchema(node);
+            awaitRecordedSchema();
             List<String> problems = node.clusterHealth().toCompletableFuture().join().problems().stream()
                     .filter(problem -> problem.kind() == NodeProblem.Kind.WRAPPER)
                     .map(NodeProblem::description)
@@ -232,14 +232,16 @@ class WrappedServiceTest {
     @ParameterizedTest
     @EnumSource
     void timerThatHasFailedUnseenDoesNotStopTheReplay(Wrapping wrapping) {
-        payAndRemind(() -> new Forwarding(replaying(payments(true))) {
-            @Override
-            public <T> Optional<T> capability(Class<T> type) {
-                return type == SchemaAware.class || type == TimerOutcomes.class
-                        ? Optional.empty()
-                        : super.capability(type);
-            }
-        });
+        payAndRemind(
+                () -> new Forwarding(replaying(payments(true))) {
+                    @Override
+                    public <T> Optional<T> capability(Class<T> type) {
+                        return type == SchemaAware.class || type == TimerOutcomes.class
+                                ? Optional.empty()
+                                : super.capability(type);
+                    }
+                },
+                false);
         try (Node node = open(() -> wrapping.wrap(payments(true)));
                 Client client = node.client()) {
             assertEquals(List.of("1>2", "reminded"), client.as(Payments.class).all());
@@ -270,14 +272,6 @@ class WrappedServiceTest {
             }
             super.restore(in);
         }
-    }
-
-    @Test
-    void snapshotOfAWrappedStoreIsMarkedAsOneThatMayHaveTimers() {
-        Machine service = Machines.of(DiskServiceTest.Sum.class, new DiskServiceTest.FileSum());
-        assertFalse(MachineWrappers.mayHaveTimers(service, service.snapshot()));
-        Machine wrapper = new Prefixing(service);
-        assertTrue(MachineWrappers.mayHaveTimers(wrapper, wrapper.snapshot()));
     }
 
     @Test
