@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Fields of the state with {@link Since}, before and after their version comes into use. */
+@SuppressWarnings("SameNameButDifferent") // the types of the old and the new program have the same names
 class AddedFieldsTest {
     interface Till {
         @Write

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Checksums of random states differ exactly if the states do, by the {@code equals} of their records. */
+@SuppressWarnings("SameNameButDifferent") // the types of the old and the new program have the same names
 class JsonChecksumPropertiesTest {
     private static final int SEEDS = Integer.getInteger("huck.storm.seeds", 50);
 

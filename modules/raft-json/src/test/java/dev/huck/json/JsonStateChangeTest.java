@@ -47,6 +47,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Restores snapshots into states whose fields were renamed, dropped or retyped since. */
+@SuppressWarnings("SameNameButDifferent") // the types of the old and the new program have the same names
 class JsonStateChangeTest {
     record Item(int count, String name) {
         Item {

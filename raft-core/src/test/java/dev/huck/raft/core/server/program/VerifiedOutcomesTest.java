@@ -185,7 +185,7 @@ class VerifiedOutcomesTest {
                 file.append(record);
             }
             file.close();
-            assertTrue(Files.size(folder.resolve(OutcomeFile.NAME)) < 10 * entries.length);
+            assertTrue(Files.size(folder.resolve(OutcomeFile.NAME)) < 10L * entries.length);
             assertStops("entry 1000 of", new Run(2, file.read()), entries);
             entries[700] = "2";
             assertStops("position 701:0", new Run(1, file.read()), entries);
