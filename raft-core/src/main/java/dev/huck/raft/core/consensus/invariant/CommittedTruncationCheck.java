@@ -15,9 +15,13 @@ public final class CommittedTruncationCheck {
         this.committed = committed;
     }
 
-    /** Reports a violation if an entry that a node discards is committed. */
+    /**
+     * Reports a violation if an entry that a node discards is committed. If some term lies between the entry's term and the term of
+     * its commit, the leader of that term may lack the entry, and may overwrite a copy outside the quorum (Raft Figure 8).
+     */
     public void dropped(LogEntry entry) {
-        if (entry.index() <= committed.last() && committed.term(entry.index()) == entry.term()) {
+        if (entry.index() <= committed.lastCommittedBefore(entry.term() + 2)
+                && committed.term(entry.index()) == entry.term()) {
             report.violated(
                     "committed entries stay",
                     "committed entry " + entry.index() + " of term " + entry.term() + " is dropped by a node");

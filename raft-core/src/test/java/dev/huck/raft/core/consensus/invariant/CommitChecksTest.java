@@ -95,6 +95,17 @@ class CommitChecksTest {
     }
 
     @Test
+    void deposedLeaderMayOverwriteACopyOfAnEntryThatALaterTermHasCommitted() {
+        committed.add(2, 3);
+        committed.add(2, 4);
+        CommittedTruncationCheck check = new CommittedTruncationCheck(report, committed);
+        check.dropped(new LogEntry(2, 2, new byte[1]));
+        expect();
+        check.dropped(new LogEntry(1, 2, new byte[1]));
+        expect("committed entries stay");
+    }
+
+    @Test
     void droppedEntryIsReportedOnlyIfThatVeryEntryIsCommitted() {
         commit(1, 2);
         CommittedTruncationCheck check = new CommittedTruncationCheck(report, committed);
