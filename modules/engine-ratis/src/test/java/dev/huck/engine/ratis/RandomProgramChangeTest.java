@@ -69,6 +69,7 @@ class RandomProgramChangeTest {
     }
 
     /** Any 70 successive seeds combine each procedure with each size and each kind of change. */
+    @SuppressWarnings("EnumOrdinal") // any order of the constants will do
     private Outcome run(int seed, ClassLoader original) throws IOException {
         Random random = new Random(new SplittableRandom(seed).nextLong());
         Procedure procedure = Procedure.values()[seed % Procedure.values().length];
