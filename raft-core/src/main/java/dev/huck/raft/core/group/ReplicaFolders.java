@@ -92,11 +92,10 @@ final class ReplicaFolders {
                 return null;
             }
             ReplicaEnvironment environment = new ReplicaEnvironment(
-                    node.environment(),
+                    node.resources(),
                     folder,
                     identity,
                     pools,
-                    node.resources().transport(),
                     node.home().node()::status,
                     node.home().runner().persistence()::recordedSchema,
                     node.home().runner().directory().get().formerLease(identity.group()));

@@ -180,9 +180,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
                     () -> {
                         throw new IllegalStateException("a replay has no clients");
                     },
-                    () -> {},
-                    transport.commands(),
-                    transport.settings());
+                    () -> {});
             commands.check(machine);
             return command -> commands.lookUp(command).spec();
         } catch (IOException e) {
@@ -232,9 +230,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
                 snapshots,
                 new BackupSetWriter(host),
                 () -> LocalClient.withoutAudit(client()),
-                shutdown,
-                host.transport().commands(),
-                host.transport().settings());
+                shutdown);
         ServerWiring opened =
                 new ServerWiring(host, machines, snapshots, replicator, cluster, mail, commands, counters, group);
         commands.check(opened.context().machine());

@@ -145,14 +145,22 @@ public final class CommandProcessingFixture {
         snapshots = SnapshotStore.open(disk, 2);
         NodeEnvironment env = new FixtureEnvironment();
         environment = env;
-        List<CommandSpec> transports = List.of(CommandSpec.of("hello3", Arity.atLeast(0), "fast"));
-        LiveSetting maxClientsSetting =
-                new NumberSetting("maxclients", 1, 100, () -> maxClients, most -> maxClients = most);
+        Transport transport = new TestTransport() {
+            @Override
+            public List<CommandSpec> commands() {
+                return List.of(CommandSpec.of("hello3", Arity.atLeast(0), "fast"));
+            }
+
+            @Override
+            public List<LiveSetting> settings() {
+                return List.of(new NumberSetting("maxclients", 1, 100, () -> maxClients, most -> maxClients = most));
+            }
+        };
         ClientCounters counters = new ClientCounters(env.nanoTime(), Map::of);
         ProcessResources host = new ProcessResources(
                 env,
                 options,
-                null,
+                transport,
                 manualThread,
                 budget,
                 loop.counted,
@@ -172,9 +180,7 @@ public final class CommandProcessingFixture {
                 snapshots,
                 new BackupSetWriter(host),
                 this::client,
-                () -> loop.calls.add("shutdown"),
-                transports,
-                List.of(maxClientsSetting));
+                () -> loop.calls.add("shutdown"));
         Supplier<Machine> machineOrDefault = machine == null ? () -> new FaultyCounterMachine(() -> broken) : machine;
         PeerMessenger peers = new PeerMessenger(
                 1, new DataDirectoryIncarnation(1, 1), "127.0.0.1:7481", new TestTransport(), 1, new NodeMetrics());

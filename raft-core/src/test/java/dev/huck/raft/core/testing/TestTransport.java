@@ -15,7 +15,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A transport that passes each frame to the test at once, with its destination address. */
-public final class TestTransport implements Transport {
+public class TestTransport implements Transport {
     private final BiConsumer<String, byte[]> sent;
     private @Nullable Lane lastLane;
 

@@ -14,6 +14,7 @@ import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.env.ReplicaIdentity;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,30 +46,28 @@ public final class ReplicaEnvironment implements NodeEnvironment {
     private boolean isClosed;
 
     /**
-     * @param node the environment of the replica's node
+     * @param node the resources of the replica's node
      * @param folder from {@link NodeEnvironment#openReplicaFolder}; closed with this environment
-     * @param transport the node's transport
      * @param cluster returns the default group's status
      * @param clusterSchema returns the schema that the default group has recorded
      * @param formerLease see {@link #formerLease}
      */
     public ReplicaEnvironment(
-            NodeEnvironment node,
+            ProcessResources node,
             NodeEnvironment folder,
             ReplicaIdentity identity,
             SharedThreadPools pools,
-            Transport transport,
             Supplier<NodeStatus> cluster,
             Supplier<String> clusterSchema,
             Duration formerLease) {
         this.formerLease = formerLease;
-        this.node = node;
+        this.node = node.environment();
         this.cluster = cluster;
         this.clusterSchema = clusterSchema;
         this.folder = folder;
         this.identity = identity;
         this.pools = pools;
-        this.transport = new ReplicaTransport(transport, identity.groupId());
+        this.transport = new ReplicaTransport(node.transport(), identity.groupId());
     }
 
     @Override

@@ -15,6 +15,7 @@ import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.env.StallTimer;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.jvm.ReplicaDiskUsage;
 import dev.huck.raft.core.platform.jvm.SlowSyncJfrEvent;
 import dev.huck.raft.core.platform.logging.EngineLogger;
@@ -85,6 +86,7 @@ public final class LogWriter {
 
     private boolean mustSync;
 
+    /** Whether the last compaction has left the store as large as before. */
     private boolean holdsCompactedSpace;
 
     /** A task for the log thread. It returns a callback to run after the whole batch has succeeded. */
@@ -100,18 +102,16 @@ public final class LogWriter {
     }
 
     LogWriter(
-            NodeEnvironment environment,
+            ProcessResources host,
             LogStore store,
             NodeFile file,
             NodeRecord record,
             Consumer<RaftEvent> events,
-            Consumer<Throwable> failed,
-            NodeMetrics metrics,
-            ReplicaDiskUsage usage) {
-        this.usage = usage;
+            Consumer<Throwable> failed) {
+        this.usage = host.disk();
         usage.setLogBytes(store.sizeInBytes());
-        this.environment = environment;
-        this.metrics = metrics;
+        this.environment = host.environment();
+        this.metrics = host.metrics();
         this.store = store;
         this.file = file;
         this.record = record;
@@ -172,6 +172,15 @@ public final class LogWriter {
         postAfterWrites(() -> {
             task.run(store);
             return after;
+        });
+    }
+
+    /** A store that has freed no space by itself is asked to. Otherwise it keeps its spare files for reuse. */
+    void releaseSpace(boolean isUrgent, Runnable then) {
+        postAfterWrites(() -> {
+            boolean hasMore = (isUrgent || holdsCompactedSpace) && store.shrink();
+            usage.setLogBytes(store.sizeInBytes());
+            return hasMore ? () -> releaseSpace(true, then) : then;
         });
     }
 
@@ -354,11 +363,6 @@ public final class LogWriter {
             holdsCompactedSpace = after >= before;
             usage.setLogBytes(after);
         }
-    }
-
-    /** Whether the last compaction has left the store as large as before. Called on the log thread. */
-    boolean holdsCompactedSpace() {
-        return holdsCompactedSpace;
     }
 
     private void sync() throws IOException {

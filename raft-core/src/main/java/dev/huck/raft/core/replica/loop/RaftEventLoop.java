@@ -46,8 +46,8 @@ public final class RaftEventLoop {
     private final ProcessResources host;
     private final NodeEnvironment environment;
     private final Options options;
-    private final EventThread thread;
-    private final BatchingQueue<Object> mailbox;
+    final EventThread thread;
+    final BatchingQueue<Object> mailbox;
     private final RaftGroupComponents group;
     private final Raft raft;
     private final EffectExecutor effects;
@@ -80,7 +80,7 @@ public final class RaftEventLoop {
         this.options = host.options();
         this.thread = environment.newThread("loop");
         this.mailbox = BatchingQueue.nonBlocking(thread, MAX_ITEMS_PER_BATCH, this::runBatch);
-        this.group = new RaftGroupComponents(this, thread, mailbox, host, file, log, snapshots, machines, failed);
+        this.group = new RaftGroupComponents(this, host, file, log, snapshots, machines, failed);
         this.raft = group.raft;
         this.effects = new EffectExecutor(group);
         this.view = RaftStatusView.of(raft);

@@ -110,8 +110,6 @@ final class RaftGroupComponents {
     @SuppressWarnings("this-escape")
     RaftGroupComponents(
             RaftEventLoop loop,
-            EventThread thread,
-            BatchingQueue<Object> mailbox,
             ProcessResources host,
             NodeFile file,
             StartupLogRecovery log,
@@ -124,8 +122,8 @@ final class RaftGroupComponents {
         NodeMetrics metrics = host.metrics();
         this.host = host;
         this.failed = failed;
-        this.thread = thread;
-        this.mailbox = mailbox;
+        this.thread = loop.thread;
+        this.mailbox = loop.mailbox;
         BatchExecutor batches = new BatchExecutor(thread, mailbox::post);
         this.wakeups = new EventLoopWakeupBatcher(mailbox);
         NodeRecord known = log.record();
@@ -143,15 +141,7 @@ final class RaftGroupComponents {
         this.inboundLimiter =
                 new InboundMessageLimiter(limits.windowMemory(), host.budget().limit());
         this.snapshotCoordinator = new SnapshotCoordinator(
-                environment,
-                options,
-                known.storeId(),
-                snapshots,
-                host.files(),
-                limits.chunkBytes(),
-                machine,
-                mailbox::post,
-                batches);
+                host, known.storeId(), snapshots, limits.chunkBytes(), machine, mailbox::post, batches);
         RaftStateLoader initial = NodeStartup.recover(log, snapshots.newest(), limits);
         this.startupEvents = log.events();
         this.salvagedTailReader = new SalvagedTailReader(log.salvagedTail(), host.files(), mailbox::post);
@@ -174,21 +164,9 @@ final class RaftGroupComponents {
         }
         this.invariants = options.checkInvariants() ? new RuntimeInvariantChecker(raft) : null;
         Durability level = raft.configuration().settings().durability();
-        this.writer =
-                new LogWriter(environment, log.store(), file, record, mailbox::post, failed, metrics, host.disk());
+        this.writer = new LogWriter(host, log.store(), file, record, mailbox::post, failed);
         host.disk()
-                .attach(
-                        new LogCompactor(
-                                raft,
-                                loop::step,
-                                thread,
-                                mailbox,
-                                machine,
-                                snapshotCoordinator,
-                                snapshots,
-                                writer,
-                                host.disk()),
-                        snapshots);
+                .attach(new LogCompactor(raft, loop::step, batches, machine, snapshotCoordinator, writer), snapshots);
         this.writer.setDurability(level);
         this.peers.setProtocolMax(versions.protocolMax());
         this.duplicateDetector = new DuplicateNodeDetector(

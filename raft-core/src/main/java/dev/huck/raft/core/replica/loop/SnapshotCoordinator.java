@@ -10,6 +10,7 @@ import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
@@ -59,23 +60,21 @@ final class SnapshotCoordinator {
     private final SnapshotInterval interval;
 
     SnapshotCoordinator(
-            NodeEnvironment environment,
-            Options options,
+            ProcessResources host,
             long self,
             SnapshotStore files,
-            EventThread fileThread,
             int chunkBytes,
             ReplicatedMachine machine,
             Consumer<RaftEvent> events,
             Executor loop) {
+        this.options = host.options();
         long bytesPerSecond = options.snapshotBytesPerSecond();
-        this.options = options;
         this.interval = new SnapshotInterval(options, files.newestBytes());
         this.self = self;
-        this.environment = environment;
+        this.environment = host.environment();
         this.throttle = new ByteRateLimiter(bytesPerSecond);
         this.files = files;
-        this.fileThread = fileThread;
+        this.fileThread = host.files();
         // Under a rate limit, use smaller chunks, so that the delay between chunks does not make the transfer look
         // stuck.
         this.chunkBytes = bytesPerSecond == 0
@@ -124,6 +123,12 @@ final class SnapshotCoordinator {
             isCapturingMarker = false;
             machine.takeSnapshot();
         }
+    }
+
+    /** Whether a snapshot that has not been set aside as damaged covers an entry. */
+    boolean covers(long index) {
+        SnapshotInfo newest = files.newest();
+        return newest != null && newest.position().index() >= index;
     }
 
     private boolean isNewestMarker() {

@@ -96,8 +96,7 @@ final class StateMachineComponents {
         WriteExecutor executor =
                 new WriteExecutor(() -> state.clients().schemas().recorded());
         persistence = new StatePersistence(state, shared, executor, thread, snapshotThread, clients);
-        tickScheduler = new ReplicatedTimeTickScheduler(
-                env, shared.host().clock(), inbox, state, executor, replicator, options.forward(), clients);
+        tickScheduler = new ReplicatedTimeTickScheduler(shared.host(), inbox, state, executor, replicator, clients);
         state.proposeTo(new ProposedWriteSender(thread, state, clients::openInternal)::schedule);
         deliveryAcks = new DeliveryAckSender(thread, env::nanoTime, clients);
         elementRestorer = new UndeliveredPopRestorer(thread, clients);

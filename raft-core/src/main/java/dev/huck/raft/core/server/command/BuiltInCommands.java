@@ -11,7 +11,6 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.spi.LiveSetting;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
@@ -89,8 +88,6 @@ public final class BuiltInCommands implements BuiltInCommandTable {
      *
      * @param clients opens a client of this node
      * @param shutdown starts the node's shutdown without waiting for it
-     * @param transportCommands commands that the transport answers itself
-     * @param transportSettings the transport's settings that {@code CONFIG SET} can change
      */
     public BuiltInCommands(
             ProcessResources host,
@@ -99,12 +96,10 @@ public final class BuiltInCommands implements BuiltInCommandTable {
             SnapshotStore snapshots,
             GroupBackupCommand.Writer backups,
             Supplier<Client> clients,
-            Runnable shutdown,
-            Collection<CommandSpec> transportCommands,
-            Collection<LiveSetting> transportSettings) {
+            Runnable shutdown) {
         NodeEnvironment env = host.environment();
         Options options = host.options();
-        this.transportCommands = List.copyOf(transportCommands);
+        this.transportCommands = List.copyOf(host.transport().commands());
         this.refusesHidden = options.refusesHiddenCommands();
         this.isStandalone = options.standalone();
         this.transports = new CommandCatalog();
@@ -130,9 +125,8 @@ public final class BuiltInCommands implements BuiltInCommandTable {
         RedisTopology topology = new RedisTopology(options, cluster);
         SnapshotCommands saving = new SnapshotCommands(
                 cluster, snapshots, env, options.directory(), host.budget().limit() / 4);
-        ConfigCommands config = new ConfigCommands(options, transportSettings, counters, clients);
-        InfoCommand info = new InfoCommand(
-                env, options, cluster, topology, counters, saving, snapshots, host.budget(), config::maxClients);
+        ConfigCommands config = new ConfigCommands(options, host.transport().settings(), counters, clients);
+        InfoCommand info = new InfoCommand(host, cluster, topology, counters, saving, snapshots, config::maxClients);
         table.add(
                 CommandSpec.of("info", Arity.atLeast(0), "loading", "stale", "while_full", "reserved")
                         .categories("@dangerous")

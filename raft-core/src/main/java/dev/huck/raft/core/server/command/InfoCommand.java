@@ -12,6 +12,7 @@ import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.CallTally;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.memory.MemoryLogStoreProvider;
 import dev.huck.raft.core.platform.storage.ProgressTracker.Progress;
@@ -66,23 +67,21 @@ final class InfoCommand {
     private final long started;
 
     InfoCommand(
-            NodeEnvironment env,
-            Options options,
+            ProcessResources host,
             ClusterAdmin cluster,
             RedisTopology topology,
             ClientCounters counters,
             SnapshotCommands snapshots,
             SnapshotStore snapshotStore,
-            ClientMemoryBudget budget,
             Supplier<String> maxClients) {
-        this.env = env;
-        this.options = options;
+        this.env = host.environment();
+        this.options = host.options();
         this.cluster = cluster;
         this.topology = topology;
         this.counters = counters;
         this.snapshots = snapshots;
         this.snapshotStore = snapshotStore;
-        this.budget = budget;
+        this.budget = host.budget();
         this.maxClients = maxClients;
         this.started = env.nanoTime();
     }

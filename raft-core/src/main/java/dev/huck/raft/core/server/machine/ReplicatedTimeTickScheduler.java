@@ -7,6 +7,7 @@ import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.env.ClusterClock;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,9 @@ public final class ReplicatedTimeTickScheduler {
     private final ReplicatedState state;
     private final WriteExecutor executor;
     private final Replicator replicator;
+    /** Whether this node accepts writes while it is a follower. */
     private final boolean isForwarding;
+
     private final InternalClients clients;
     private @Nullable InternalClient client;
     private @Nullable InternalClient forwardingClient;
@@ -61,19 +64,16 @@ public final class ReplicatedTimeTickScheduler {
     /** The monotonic time at which the last tick that no read waits for was sent; null before the first. */
     private @Nullable Long backgroundTickAt;
 
-    /** @param isForwarding whether this node accepts writes while it is a follower */
     public ReplicatedTimeTickScheduler(
-            NodeEnvironment environment,
-            ClusterClock clock,
+            ProcessResources host,
             BatchExecutor inbox,
             ReplicatedState state,
             WriteExecutor executor,
             Replicator replicator,
-            boolean isForwarding,
             InternalClients clients) {
-        this.isForwarding = isForwarding;
-        this.environment = environment;
-        this.clock = clock;
+        this.isForwarding = host.options().forward();
+        this.environment = host.environment();
+        this.clock = host.clock();
         this.inbox = inbox;
         this.state = state;
         this.executor = executor;

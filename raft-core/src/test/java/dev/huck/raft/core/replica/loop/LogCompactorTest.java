@@ -14,7 +14,7 @@ import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.model.cluster.HardState;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
-import dev.huck.raft.core.platform.env.BatchingQueue;
+import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.memory.MemoryLogStore;
 import dev.huck.raft.core.testing.CommandProcessingFixture;
@@ -75,9 +75,10 @@ final class LogCompactorTest {
                         snapshot,
                         ConsensusLimits.DEFAULT)
                 .start(ConsensusLimits.DEFAULT, new SplittableRandom(1), 0);
-        BatchingQueue<Object> mailbox =
-                new BatchingQueue<>(thread, 10, tasks -> tasks.forEach(task -> ((Runnable) task).run()));
-        new LogCompactor(raft, steps::add, thread, mailbox, shell.machines, null, shell.snapshots, writer, host.disk())
+        BatchExecutor loop = new BatchExecutor(thread, thread::execute);
+        SnapshotCoordinator snapshots =
+                new SnapshotCoordinator(host, 1, shell.snapshots, 1 << 20, shell.machines, steps::add, loop);
+        new LogCompactor(raft, steps::add, loop, shell.machines, snapshots, writer)
                 .compact(isUrgent, () -> steps.add("done"));
         run();
     }

@@ -39,13 +39,6 @@ final class LogWriterFixture {
     /** Returns a writer whose events are dropped, and that must not fail. */
     static LogWriter writer(ProcessResources host, LogStore store) throws IOException {
         return new LogWriter(
-                host.environment(),
-                store,
-                NodeFile.open(new MemoryDisk()),
-                record(Durability.HIGH),
-                event -> {},
-                Assertions::fail,
-                host.metrics(),
-                host.disk());
+                host, store, NodeFile.open(new MemoryDisk()), record(Durability.HIGH), event -> {}, Assertions::fail);
     }
 }

@@ -12,8 +12,8 @@ import dev.huck.raft.core.consensus.RaftEvent;
 import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.env.EventThread;
-import dev.huck.raft.core.platform.jvm.DiskBudget;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.memory.MemoryLogStore;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
@@ -66,7 +66,6 @@ class LogWriterTest {
             return thread.now() + diskBusyNanos;
         }
     };
-    private final NodeMetrics metrics = new NodeMetrics();
     /** The nanoseconds for which the simulated disk has blocked the log thread. */
     private long diskBusyNanos;
 
@@ -74,20 +73,15 @@ class LogWriterTest {
     private Exception appendFailure;
     private long written;
     private NodeFile file;
+    private NodeMetrics metrics;
 
     private LogWriter writer(Durability level) throws IOException {
         NodeRecord record = LogWriterFixture.record(level);
         file = NodeFile.open(world.disk());
         file.write(record);
-        return new LogWriter(
-                world,
-                store,
-                file,
-                record,
-                events::add,
-                failures::add,
-                metrics,
-                new DiskBudget(world, Options.builder().build(), new ManualEventThread()).newReplica());
+        ProcessResources host = ProcessResources.of(world, Options.builder().build(), null);
+        metrics = host.metrics();
+        return new LogWriter(host, store, file, record, events::add, failures::add);
     }
 
     @AfterEach

@@ -13,6 +13,7 @@ import dev.huck.raft.core.consensus.RaftEvent.SnapshotIntervalChanged;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
 import dev.huck.raft.core.platform.jvm.FileSystemDisk;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
 import dev.huck.raft.core.testing.CommandProcessingFixture;
@@ -40,16 +41,8 @@ final class SnapshotCoordinatorTest {
     SnapshotCoordinatorTest() throws IOException {}
 
     private SnapshotCoordinator coordinator(Options.Builder options, SnapshotStore store) {
-        return new SnapshotCoordinator(
-                shell.environment,
-                options.build(),
-                1,
-                store,
-                thread,
-                CHUNK_BYTES,
-                shell.machines,
-                events::add,
-                thread::execute);
+        ProcessResources host = ProcessResources.of(shell.environment, options.build(), null);
+        return new SnapshotCoordinator(host, 1, store, CHUNK_BYTES, shell.machines, events::add, thread::execute);
     }
 
     private static SnapshotInfo save(SnapshotStore store, int mebibytes) throws IOException {
