@@ -16,7 +16,6 @@ import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.message.TransportMessage;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
-import dev.huck.raft.core.replica.monitor.NodeStatusReports;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -263,12 +262,12 @@ final class RatisClusterAdmin implements ClusterAdmin, QuorumContact {
 
     @Override
     public Map<String, Long> metrics() {
-        return NodeStatusReports.metrics(status(), host);
+        return host.commonMetrics(status());
     }
 
     @Override
     public Map<String, String> stats() {
-        return NodeStatusReports.stats(status(), host, Map.of("engine", RatisEngine.NAME, "recovering", "no"));
+        return host.commonStats(status(), Map.of("engine", RatisEngine.NAME, "recovering", "no"));
     }
 
     /** Asks the members only whether they respond, and takes their roles from this node's status. */

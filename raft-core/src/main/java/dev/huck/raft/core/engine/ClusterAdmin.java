@@ -5,7 +5,6 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.NodeStatus;
-import dev.huck.raft.api.Role;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -147,16 +146,5 @@ public interface ClusterAdmin {
      */
     default CompletionStage<List<String>> askPeerTransports(Command command) {
         return CompletableFuture.completedFuture(List.of());
-    }
-
-    /** Returns the name of a Raft role as the Go library Finn spells it in replies. */
-    static String roleName(Role role) {
-        return switch (role) {
-            case FOLLOWER -> "Follower";
-            case CANDIDATE -> "Candidate";
-            case LEADER -> "Leader";
-            case LEARNER -> "Learner";
-            case SHUTDOWN -> "Shutdown";
-        };
     }
 }

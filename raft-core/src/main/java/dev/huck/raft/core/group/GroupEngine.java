@@ -28,6 +28,11 @@ public interface GroupEngine {
         return false;
     }
 
+    /** Whether a replica has stopped with this failure because it has committed entries that its leader lacks. */
+    default boolean isAheadOfLeader(Throwable failure) {
+        return false;
+    }
+
     /**
      * Starts a replica. May block.
      *

@@ -17,7 +17,6 @@ import dev.huck.raft.core.model.group.ReplicaRecord;
 import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.logging.EngineLogger;
-import dev.huck.raft.core.replica.loop.DataLossErrors;
 import dev.huck.raft.core.server.program.IncompatibleProgramException;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
@@ -315,7 +314,7 @@ final class LocalReplica {
 
     private void stopped(ReplicaFolders.OpenedReplica replica, @Nullable Throwable failure) {
         // A learner may have applied entries that the voters have since lost in a power failure.
-        hasLostLog = !isServing && failure != null && DataLossErrors.isAheadOfLeader(failure);
+        hasLostLog = !isServing && failure != null && supervisor.engine().isAheadOfLeader(failure);
         if (hasLostLog) {
             LOG.warn(
                     "this node's new replica of the group '{}' has entries that the group has lost, and is replaced",

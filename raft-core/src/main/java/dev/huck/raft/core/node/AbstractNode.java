@@ -29,6 +29,7 @@ import dev.huck.raft.core.group.GroupHost;
 import dev.huck.raft.core.group.GroupMonitor;
 import dev.huck.raft.core.group.GroupNode;
 import dev.huck.raft.core.group.RunningReplica;
+import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.EmergencyHeapReserve;
 import dev.huck.raft.core.platform.jvm.IoErrors;
@@ -36,7 +37,6 @@ import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.jvm.VersionHold;
 import dev.huck.raft.core.platform.logging.AuditLog;
 import dev.huck.raft.core.platform.logging.EngineLogger;
-import dev.huck.raft.core.replica.peer.PeerMessenger;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.command.MembershipStepSyntax;
 import dev.huck.raft.core.server.command.ReadinessCheck;
@@ -194,9 +194,9 @@ public abstract class AbstractNode implements Node, Gateway {
      */
     protected static String advertisedAddress(Options options, Transport transport) {
         String address = options.advertise().orElse(transport.address());
-        if (address.length() > PeerMessenger.MAX_ADDRESS_LENGTH) {
+        if (address.length() > Member.MAX_ADDRESS_LENGTH) {
             throw new HuckException.StartFailed(
-                    "ERR an address of more than " + PeerMessenger.MAX_ADDRESS_LENGTH
+                    "ERR an address of more than " + Member.MAX_ADDRESS_LENGTH
                             + " characters is refused by other nodes: choose a shorter --advertise",
                     null);
         }

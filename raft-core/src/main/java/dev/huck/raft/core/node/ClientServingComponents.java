@@ -30,7 +30,6 @@ import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.storage.ProgressTracker.Progress;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
-import dev.huck.raft.core.replica.monitor.NodeStatusReports;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.command.BuiltInCommands;
 import dev.huck.raft.core.server.connection.GroupContext;
@@ -121,7 +120,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
      * @param gateway the node; it must not use its engine while it {@linkplain #isStarting is starting}
      */
     public void acceptClientsWhileLoading(Gateway gateway, String nodeId, long storeId) {
-        NodeStatus status = NodeStatusReports.startupStatus(nodeId, storeId, Role.FOLLOWER);
+        NodeStatus status = StartingClusterAdmin.startupStatus(nodeId, storeId, Role.FOLLOWER);
         boot = runner -> runner.boot(status, () -> host.transport().start(gateway));
     }
 
@@ -138,7 +137,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
     NodeStatus startupStatus() {
         NodeStatus status = runner().startup().status();
         return status != null && machines.isClosed()
-                ? NodeStatusReports.startupStatus(status.id(), status.storeId(), Role.SHUTDOWN)
+                ? StartingClusterAdmin.startupStatus(status.id(), status.storeId(), Role.SHUTDOWN)
                 : status;
     }
 
@@ -173,7 +172,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
         try {
             BuiltInCommands commands = new BuiltInCommands(
                     host,
-                    new StartingClusterAdmin(NodeStatusReports.startupStatus("", 0, Role.FOLLOWER), host),
+                    new StartingClusterAdmin(StartingClusterAdmin.startupStatus("", 0, Role.FOLLOWER), host),
                     new ClientCounters(environment.nanoTime(), Map::of),
                     SnapshotStore.open(environment.disk(), options.snapshotsKept()),
                     new BackupSetWriter(host),

@@ -32,6 +32,7 @@ import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.replica.loop.DataLossErrors;
 import dev.huck.raft.core.replica.loop.RaftEventLoop;
 import dev.huck.raft.core.replica.recovery.NodeStartup;
 import dev.huck.raft.core.replica.recovery.StartupLogRecovery;
@@ -422,6 +423,11 @@ public final class RaftNode extends AbstractNode {
             NodeFile.NodeRecordCopies copies = NodeFile.readCopies(folder);
             NodeRecord stored = copies == null ? null : copies.newest();
             return stored == null || !stored.founded();
+        }
+
+        @Override
+        public boolean isAheadOfLeader(Throwable failure) {
+            return DataLossErrors.isAheadOfLeader(failure);
         }
 
         @Override

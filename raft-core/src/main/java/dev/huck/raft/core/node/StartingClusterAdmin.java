@@ -1,27 +1,36 @@
 package dev.huck.raft.core.node;
 
+import dev.huck.raft.api.ConfigurationInfo;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.Role;
 import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
-import dev.huck.raft.core.replica.monitor.NodeStatusReports;
 import dev.huck.raft.core.server.apply.StateMachineStartup;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Stands in for the engine's cluster while the node loads its snapshot at startup. Rejects all administration. */
 record StartingClusterAdmin(NodeStatus status, ProcessResources host) implements ClusterAdmin {
+    /** Returns the status of a node that has not read its log yet, and so knows no term, index or member. */
+    static NodeStatus startupStatus(String nodeId, long storeId, Role role) {
+        ConfigurationInfo none = Configuration.EMPTY.describe(0);
+        return new NodeStatus(nodeId, storeId, 0, role, 0, Optional.empty(), 0, 0, 0, 0, List.of(), none);
+    }
+
     @Override
     public Map<String, Long> metrics() {
-        return NodeStatusReports.metrics(status, host);
+        return host.commonMetrics(status);
     }
 
     @Override
     public Map<String, String> stats() {
-        return NodeStatusReports.stats(status, host, Map.of());
+        return host.commonStats(status, Map.of());
     }
 
     @Override

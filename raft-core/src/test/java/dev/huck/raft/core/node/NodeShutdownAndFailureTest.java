@@ -18,11 +18,11 @@ import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.core.model.cluster.DataLossCause;
+import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.message.RaftMessage.Append;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
-import dev.huck.raft.core.replica.peer.PeerMessenger;
 import dev.huck.raft.core.replica.wire.PeerEnvelope;
 import dev.huck.raft.core.testing.DelegatingLogStore;
 import dev.huck.raft.core.testing.NodeTestEnvironment;
@@ -52,7 +52,7 @@ class NodeShutdownAndFailureTest {
     @Test
     void tooLongAdvertisedAddressFailsStartup() throws Exception {
         NodeTestEnvironment world = new NodeTestEnvironment(store -> store);
-        String address = "h".repeat(PeerMessenger.MAX_ADDRESS_LENGTH) + ":1";
+        String address = "h".repeat(Member.MAX_ADDRESS_LENGTH) + ":1";
         HuckException refused = assertThrows(
                 HuckException.StartFailed.class,
                 () -> world.open(Options.builder().advertise(address)));

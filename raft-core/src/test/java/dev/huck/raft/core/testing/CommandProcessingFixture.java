@@ -16,10 +16,12 @@ import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.backup.BackupSetWriter;
 import dev.huck.raft.core.engine.ClusterHealthSource;
+import dev.huck.raft.core.engine.StateDigestChannel;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.model.message.DigestMessage;
 import dev.huck.raft.core.platform.env.ClusterClock;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.env.EventThread;
@@ -29,15 +31,12 @@ import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
 import dev.huck.raft.core.platform.jvm.DiskBudget;
 import dev.huck.raft.core.platform.jvm.DiskSpaceMonitor;
-import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.jvm.ProblemSources;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.jvm.StartupReplay;
 import dev.huck.raft.core.platform.jvm.TimeBudget;
 import dev.huck.raft.core.platform.jvm.VersionHold;
-import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
-import dev.huck.raft.core.replica.peer.PeerMessenger;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.command.BuiltInCommands;
 import dev.huck.raft.core.server.connection.ClientSession;
@@ -56,6 +55,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All layers between a client connection and the consensus core, on one thread; the test plays the client and the core.
@@ -182,15 +182,13 @@ public final class CommandProcessingFixture {
                 this::client,
                 () -> loop.calls.add("shutdown"));
         Supplier<Machine> machineOrDefault = machine == null ? () -> new FaultyCounterMachine(() -> broken) : machine;
-        PeerMessenger peers = new PeerMessenger(
-                1, new DataDirectoryIncarnation(1, 1), "127.0.0.1:7481", new TestTransport(), 1, new NodeMetrics());
         wiring = new ServerWiring(
                 host,
                 MachineSource.inHeap(machineOrDefault),
                 snapshots,
                 loop,
                 loop,
-                peers,
+                new NoPeers(),
                 builtIns,
                 counters,
                 new GroupContext() {
@@ -398,5 +396,21 @@ public final class CommandProcessingFixture {
         public Transport openTransport() {
             throw new AssertionError("not available in this fixture");
         }
+    }
+
+    /** The digest channel of a node that knows no other member. */
+    private static final class NoPeers implements StateDigestChannel {
+        @Override
+        public long self() {
+            return 1;
+        }
+
+        @Override
+        public @Nullable String addressOf(long member) {
+            return member == self() ? "127.0.0.1:7481" : null;
+        }
+
+        @Override
+        public void send(String address, long member, DigestMessage message) {}
     }
 }

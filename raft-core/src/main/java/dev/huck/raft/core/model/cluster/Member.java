@@ -1,6 +1,7 @@
 package dev.huck.raft.core.model.cluster;
 
 import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.Role;
 import dev.huck.raft.api.VersionRange;
 import java.util.OptionalLong;
 
@@ -15,6 +16,9 @@ import java.util.OptionalLong;
  */
 public record Member(
         long storeId, String nodeId, String address, VotingStatus votingStatus, SupportedVersions versions) {
+
+    /** Maximum characters of an address: a DNS name has at most 253, followed by a port. */
+    public static final int MAX_ADDRESS_LENGTH = 300;
 
     /**
      * Whether a member counts in the quorums of a configuration. A joint configuration has two quorums, the old and the
@@ -194,5 +198,16 @@ public record Member(
                 new VersionRange(versions.protocolMin(), versions.protocolMax()),
                 new VersionRange(versions.machineMin(), versions.machineMax()),
                 appliedIndex);
+    }
+
+    /** Returns the name of a Raft role as the Go library Finn spells it in replies. */
+    public static String roleName(Role role) {
+        return switch (role) {
+            case FOLLOWER -> "Follower";
+            case CANDIDATE -> "Candidate";
+            case LEADER -> "Leader";
+            case LEARNER -> "Learner";
+            case SHUTDOWN -> "Shutdown";
+        };
     }
 }

@@ -1,11 +1,15 @@
 package dev.huck.raft.core.platform.jvm;
 
 import dev.huck.raft.api.NodeEvent;
+import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.Transport;
+import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.platform.env.ClusterClock;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -98,6 +102,44 @@ public record ProcessResources(
             space.afterEachCheck(disk.budget()::requestCheck);
         }
         space.start(listener);
+    }
+
+    /**
+     * Returns the statistics that every engine has, under the names used by Finn and HashiCorp's Raft library.
+     *
+     * @param own the statistics specific to the engine
+     */
+    public Map<String, String> commonStats(NodeStatus status, Map<String, String> own) {
+        Map<String, String> stats = new TreeMap<>(own);
+        stats.put("applied_index", Long.toString(status.appliedIndex()));
+        stats.put("commit_index", Long.toString(status.commitIndex()));
+        stats.put("disk_space", space.state());
+        stats.put("fsm_pending", Long.toString(Math.max(0, status.commitIndex() - status.appliedIndex())));
+        stats.put("last_log_index", Long.toString(status.lastIndex()));
+        stats.put("last_snapshot_index", Long.toString(status.snapshotIndex()));
+        stats.put("num_peers", Integer.toString(Math.max(0, status.members().size() - 1)));
+        stats.put("state", Member.roleName(status.role()));
+        stats.put("term", Long.toString(status.term()));
+        metrics.all().forEach((name, value) -> stats.put(name, Long.toString(value)));
+        return stats;
+    }
+
+    /** Returns all counters, and the gauges that every engine has. */
+    public Map<String, Long> commonMetrics(NodeStatus status) {
+        Map<String, Long> all = metrics.all();
+        all.putAll(metrics.gauges());
+        all.put("term", status.term());
+        all.put("last_index", status.lastIndex());
+        all.put("commit_index", status.commitIndex());
+        all.put("applied_index", status.appliedIndex());
+        all.put("snapshot_index", status.snapshotIndex());
+        all.put("commands_under_way_bytes", budget.held());
+        all.put("commands_under_way_limit", budget.limit());
+        space.space().ifPresent(now -> {
+            all.put("disk_used_bytes", now.used());
+            all.put("disk_free_bytes", now.free());
+        });
+        return all;
     }
 
     /** Closes the port and stops the monitors, once every group has stopped. The other threads keep running. */

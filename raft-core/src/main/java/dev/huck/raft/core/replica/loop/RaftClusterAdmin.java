@@ -94,16 +94,14 @@ public final class RaftClusterAdmin implements ClusterAdmin {
     public Map<String, String> stats() {
         RaftStatusView view = loop.view();
         long diverged = group.observer.divergence().ownDivergenceIndex();
-        return NodeStatusReports.stats(
-                status(view),
-                group.host,
-                NodeStatusReports.raftEngineStats(view, group.observer.contactNanos(), diverged));
+        return group.host.commonStats(
+                status(view), NodeStatusReports.raftEngineStats(view, group.observer.contactNanos(), diverged));
     }
 
     @Override
     public Map<String, Long> metrics() {
         RaftStatusView view = loop.view();
-        Map<String, Long> all = NodeStatusReports.metrics(status(view), group.host);
+        Map<String, Long> all = group.host.commonMetrics(status(view));
         all.putAll(NodeStatusReports.raftEngineMetrics(view, group.limits, group.inboundLimiter));
         return all;
     }

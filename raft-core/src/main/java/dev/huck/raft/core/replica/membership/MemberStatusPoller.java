@@ -76,7 +76,7 @@ public final class MemberStatusPoller {
         polls.put(number, call);
         for (Member member : configuration.members()) {
             if (member.storeId() == self) {
-                call.states.put(member.address(), ClusterAdmin.roleName(role));
+                call.states.put(member.address(), Member.roleName(role));
             } else {
                 call.missing.put(member.address(), member);
                 peers.send(member.address(), 0, new StatusRequest(number));
@@ -139,7 +139,7 @@ public final class MemberStatusPoller {
             return;
         }
         boolean expected = sameCluster && member.storeId() == answer.storeId();
-        call.states.put(sender, expected ? ClusterAdmin.roleName(answer.role()) : INVALID);
+        call.states.put(sender, expected ? Member.roleName(answer.role()) : INVALID);
         if (call.missing.isEmpty()) {
             finishPoll(answer.call());
         }

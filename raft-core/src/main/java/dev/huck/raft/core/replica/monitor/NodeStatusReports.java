@@ -1,18 +1,15 @@
 package dev.huck.raft.core.replica.monitor;
 
-import dev.huck.raft.api.ConfigurationInfo;
 import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.Raft;
-import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.platform.jvm.LatencyHistogram;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
-import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.core.replica.peer.InboundMessageLimiter;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
@@ -27,12 +24,6 @@ import java.util.concurrent.TimeUnit;
 /** Builds the node's status, statistics and metrics from one {@link RaftStatusView}. */
 public final class NodeStatusReports {
     private NodeStatusReports() {}
-
-    /** Returns the status of a node that has not read its log yet, and so knows no term, index or member. */
-    public static NodeStatus startupStatus(String nodeId, long storeId, Role role) {
-        ConfigurationInfo none = Configuration.EMPTY.describe(0);
-        return new NodeStatus(nodeId, storeId, 0, role, 0, Optional.empty(), 0, 0, 0, 0, List.of(), none);
-    }
 
     public static NodeStatus status(
             RaftStatusView view, NodeRecord record, PeerMessenger peers, long applied, boolean stopped) {
@@ -67,26 +58,6 @@ public final class NodeStatusReports {
         return member.describe(applied);
     }
 
-    /**
-     * Returns the statistics that every engine has, under the names used by Finn and HashiCorp's Raft library.
-     *
-     * @param own the statistics specific to the engine
-     */
-    public static Map<String, String> stats(NodeStatus status, ProcessResources host, Map<String, String> own) {
-        Map<String, String> stats = new TreeMap<>(own);
-        stats.put("applied_index", Long.toString(status.appliedIndex()));
-        stats.put("commit_index", Long.toString(status.commitIndex()));
-        stats.put("disk_space", host.space().state());
-        stats.put("fsm_pending", Long.toString(Math.max(0, status.commitIndex() - status.appliedIndex())));
-        stats.put("last_log_index", Long.toString(status.lastIndex()));
-        stats.put("last_snapshot_index", Long.toString(status.snapshotIndex()));
-        stats.put("num_peers", Integer.toString(Math.max(0, status.members().size() - 1)));
-        stats.put("state", ClusterAdmin.roleName(status.role()));
-        stats.put("term", Long.toString(status.term()));
-        host.metrics().all().forEach((name, value) -> stats.put(name, Long.toString(value)));
-        return stats;
-    }
-
     /** The statistics that only Huck's own engine has. */
     public static Map<String, String> raftEngineStats(RaftStatusView view, long contactNanos, long diverged) {
         return Map.of(
@@ -103,24 +74,6 @@ public final class NodeStatusReports {
             return "0";
         }
         return nanos < 0 ? "never" : TimeUnit.NANOSECONDS.toMillis(nanos) + "ms";
-    }
-
-    /** Returns all counters, and the gauges that every engine has. */
-    public static Map<String, Long> metrics(NodeStatus status, ProcessResources host) {
-        Map<String, Long> all = host.metrics().all();
-        all.putAll(host.metrics().gauges());
-        all.put("term", status.term());
-        all.put("last_index", status.lastIndex());
-        all.put("commit_index", status.commitIndex());
-        all.put("applied_index", status.appliedIndex());
-        all.put("snapshot_index", status.snapshotIndex());
-        all.put("commands_under_way_bytes", host.budget().held());
-        all.put("commands_under_way_limit", host.budget().limit());
-        host.space().space().ifPresent(now -> {
-            all.put("disk_used_bytes", now.used());
-            all.put("disk_free_bytes", now.free());
-        });
-        return all;
     }
 
     /** Returns the sizes and limits of the queues that only Huck's own engine has. */

@@ -39,9 +39,6 @@ import org.slf4j.Logger;
  */
 public final class PeerMessenger implements StateDigestChannel {
 
-    /** Maximum characters of an address: a DNS name has at most 253, followed by a port. */
-    public static final int MAX_ADDRESS_LENGTH = 300;
-
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     private final NodeMetrics metrics;
@@ -241,8 +238,8 @@ public final class PeerMessenger implements StateDigestChannel {
             refuse("?", "an invalid frame: " + e.getMessage());
             return true;
         }
-        if (envelope.senderAddress().length() > MAX_ADDRESS_LENGTH) {
-            refuse("?", "a sender's address of more than " + MAX_ADDRESS_LENGTH + " characters");
+        if (envelope.senderAddress().length() > Member.MAX_ADDRESS_LENGTH) {
+            refuse("?", "a sender's address of more than " + Member.MAX_ADDRESS_LENGTH + " characters");
             return true;
         }
         if (envelope.groupId() != groupId) {

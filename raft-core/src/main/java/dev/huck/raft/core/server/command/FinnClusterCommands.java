@@ -8,6 +8,7 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.server.connection.GroupChannel;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +56,7 @@ final class FinnClusterCommands {
         table.add(
                 fastSpec("raftstate").help("Returns this node's role."),
                 BuiltInCommandHandler.answer((command, reply) ->
-                        reply.text(ClusterAdmin.roleName(cluster.status().role()))));
+                        reply.text(Member.roleName(cluster.status().role()))));
         table.add(
                 fastSpec("raftstats").help("Returns statistics about the log."),
                 BuiltInCommandHandler.answer((command, reply) -> reply.value(cluster.stats())));
