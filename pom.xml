@@ -20,6 +20,7 @@
   <modules>
     <module>modules/huck-bom</module>
     <module>raft-api</module>
+    <module>modules/raft-runtime</module>
     <module>raft-core</module>
     <module>modules/log-segment</module>
     <module>log-lmdb</module>

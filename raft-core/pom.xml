@@ -17,8 +17,8 @@
 
   <properties>
     <test.forks>2</test.forks>
-    <!-- Tests that look at what is logged. -->
-    <huck.test.jvm>--add-reads dev.huck.raft.core=ch.qos.logback.classic,ch.qos.logback.core</huck.test.jvm>
+    <!-- The tests share packages with raft-runtime and its fixtures, which the module path forbids. -->
+    <surefire.useModulePath>false</surefire.useModulePath>
     <!-- Nothing is exported: its pages are for those who work on it. -->
     <huck.javadoc.packages>all</huck.javadoc.packages>
     <huck.javadoc.types>package</huck.javadoc.types>
@@ -29,6 +29,10 @@
     <dependency>
       <groupId>dev.huck</groupId>
       <artifactId>raft-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>raft-runtime</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -55,4 +59,42 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <useModulePath>false</useModulePath>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <!-- The test jar with the runtime's fixtures, which is not built with -Dmaven.test.skip. -->
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.huck</groupId>
+          <artifactId>raft-runtime</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

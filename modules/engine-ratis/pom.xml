@@ -35,7 +35,7 @@
     </dependency>
     <dependency>
       <groupId>dev.huck</groupId>
-      <artifactId>raft-core</artifactId>
+      <artifactId>raft-runtime</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

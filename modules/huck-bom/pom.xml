@@ -36,6 +36,11 @@
       </dependency>
       <dependency>
         <groupId>dev.huck</groupId>
+        <artifactId>raft-runtime</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.huck</groupId>
         <artifactId>raft-core</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -15,6 +15,7 @@ module dev.huck.raft.api {
             dev.huck.example.clone,
             dev.huck.json,
             dev.huck.raft.core,
+            dev.huck.raft.runtime,
             dev.huck.raft.testkit,
             dev.huck.server,
             dev.huck.service.http,

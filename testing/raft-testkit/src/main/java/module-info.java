@@ -4,6 +4,7 @@ module dev.huck.raft.testkit {
     requires transitive dev.huck.raft.api;
     requires com.fasterxml.jackson.core;
     requires dev.huck.raft.core;
+    requires dev.huck.raft.runtime;
     requires info.picocli;
     requires java.compiler;
     requires jdk.unsupported;

@@ -168,15 +168,18 @@ record RecordedReleaseFiles(Path folder) {
 
     /** Like {@link #classPath()}, with the current API and engine. */
     List<Path> classPathOnCurrentEngine() throws IOException {
-        return classPath(List.of("raft-api", "raft-core"));
+        return classPath(List.of("raft-api", "raft-runtime", "raft-core"));
     }
 
     private List<Path> classPath(List<String> currentArtifacts) throws IOException {
         List<Path> jars = new ArrayList<>();
+        for (String artifactId : currentArtifacts) {
+            jars.add(currentJar(artifactId));
+        }
         for (Path jar : files("jars")) {
             String artifactId = baseName(jar);
-            if (!artifactId.equals("raft-testkit")) {
-                jars.add(currentArtifacts.contains(artifactId) ? currentJar(artifactId) : jar);
+            if (!artifactId.equals("raft-testkit") && !currentArtifacts.contains(artifactId)) {
+                jars.add(jar);
             }
         }
         for (String library : lines("libraries.txt")) {

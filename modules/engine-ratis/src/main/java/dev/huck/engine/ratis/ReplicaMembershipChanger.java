@@ -4,7 +4,7 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.core.model.group.GroupDirectory;
-import dev.huck.raft.core.node.SnapshotScheduler;
+import dev.huck.raft.core.runtime.SnapshotScheduler;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

@@ -19,6 +19,8 @@ import dev.huck.raft.core.platform.jvm.Slf4jProviderCheck;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.core.replica.recovery.NodeStartup;
+import dev.huck.raft.core.runtime.AbstractNode;
+import dev.huck.raft.core.runtime.EngineResources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

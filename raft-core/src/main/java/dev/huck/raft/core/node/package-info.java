@@ -1,2 +1,2 @@
-/** Assembles the server and the replica into a node, and starts and stops the node. */
+/** Assembles the runtime and the replica into a node, and starts and stops the node. */
 package dev.huck.raft.core.node;

@@ -3,6 +3,7 @@ package dev.huck.raft.core.consensus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.raft.core.testing.EngineSources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,6 @@ import org.junit.jupiter.api.Test;
  * them directly.
  */
 class ConsensusDeterminismTest {
-    private static final Path ENGINE = Path.of("src/main/java/dev/huck/raft/core");
     /** The packages of the consensus core and of the data types that it uses. */
     private static final List<String> PACKAGES = List.of("consensus", "model/cluster", "model/entry", "model/message");
 
@@ -40,13 +40,14 @@ class ConsensusDeterminismTest {
     private static List<String> violations(Pattern pattern) throws IOException {
         List<String> violations = new ArrayList<>();
         for (String name : PACKAGES) {
+            Path folder = EngineSources.find("dev/huck/raft/core/" + name).orElseThrow();
             List<Path> sources;
-            try (Stream<Path> files = Files.list(ENGINE.resolve(name))) {
+            try (Stream<Path> files = Files.list(folder)) {
                 sources = files.filter(f -> f.toString().endsWith(".java"))
                         .sorted()
                         .toList();
             }
-            assertTrue(sources.size() > 3, "the sources of " + name + " are not at " + ENGINE.toAbsolutePath());
+            assertTrue(sources.size() > 3, "the sources of " + name + " are not at " + folder.toAbsolutePath());
             for (Path source : sources) {
                 List<String> lines = Files.readAllLines(source);
                 for (int i = 0; i < lines.size(); i++) {

@@ -5,10 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.huck.raft.core.consensus.Raft;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import dev.huck.raft.core.testing.EngineSources;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -20,13 +18,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Limits the size of the dependency cycles among raft-core's top-level classes. A cycle is a strongly connected component of the
- * dependency graph; a nested class counts as part of its top-level class.
+ * Limits the size of the dependency cycles among the top-level classes of raft-runtime and raft-core. A cycle is a
+ * strongly connected component of the dependency graph; a nested class counts as part of its top-level class.
  */
 @Tag("ci")
 class ClassDependencyCyclesTest {
     private static final int MAX_CYCLE_SIZE = 8;
-    private static final Path SOURCES = Path.of("src/main/java");
 
     /** The consensus package is exempt, because its classes are the parts of a single state machine. */
     @Test
@@ -54,10 +51,9 @@ class ClassDependencyCyclesTest {
     /** Maps each top-level class of the main sources to the top-level classes that it uses. */
     private static Map<String, Set<String>> dependencies() {
         Map<String, Set<String>> dependencies = new HashMap<>();
-        for (JavaClass each : new ClassFileImporter()
-                .importUrl(Raft.class.getProtectionDomain().getCodeSource().getLocation())) {
+        for (JavaClass each : EngineSources.classes()) {
             String name = topLevelName(each);
-            if (Files.exists(SOURCES.resolve(name.replace('.', '/') + ".java"))) {
+            if (EngineSources.find(name.replace('.', '/') + ".java").isPresent()) {
                 Set<String> targets = dependencies.computeIfAbsent(name, absent -> new HashSet<>());
                 for (Dependency dependency : each.getDirectDependenciesFromSelf()) {
                     targets.add(topLevelName(dependency.getTargetClass()));

@@ -5,13 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.huck.raft.core.testing.EngineSources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -19,36 +20,26 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The packages of raft-core form layers: a package uses only the packages below it. */
+/** The packages of raft-runtime and raft-core form layers: a package uses only the packages below it. */
 @Tag("ci")
 class CorePackageLayersTest {
-    private static final Path SOURCES = Path.of("src/main/java");
     private static final String ROOT = "dev.huck.raft.core.";
     private static final Pattern IMPORT =
             Pattern.compile("\nimport (?:static )?" + Pattern.quote(ROOT) + "([a-z.]+\\.[A-Z]\\w*)");
 
     /** The top-level packages that each one may use. The server and the replica meet only in {@code engine}. */
-    private static final Map<String, Set<String>> ALLOWED = Map.of(
-            "model", Set.of(),
-            "platform", Set.of("model"),
-            "consensus", Set.of("model"),
-            "engine", Set.of("model"),
-            "server", Set.of("model", "platform", "engine"),
-            "replica", Set.of("model", "platform", "consensus", "engine"),
-            "backup", Set.of("model", "platform", "engine", "server"),
-            "offline", Set.of("model", "platform", "consensus", "server", "replica", "backup"),
-            "group", Set.of("model", "platform", "engine", "server", "replica", "backup"),
-            "node",
-                    Set.of(
-                            "model",
-                            "group",
-                            "platform",
-                            "consensus",
-                            "engine",
-                            "server",
-                            "replica",
-                            "backup",
-                            "offline"));
+    private static final Map<String, Set<String>> ALLOWED = Map.ofEntries(
+            allow("model", ""),
+            allow("platform", "model"),
+            allow("engine", "model"),
+            allow("server", "model platform engine"),
+            allow("backup", "model platform engine server"),
+            allow("group", "model platform engine server backup"),
+            allow("runtime", "model platform engine server backup group"),
+            allow("consensus", "model"),
+            allow("replica", "model platform consensus engine"),
+            allow("offline", "model platform consensus server replica backup"),
+            allow("node", "model platform engine server backup group runtime consensus replica offline"));
 
     /** All packages that contain classes, from the bottom to the top. */
     private static final List<String> ORDER = List.of(
@@ -63,7 +54,7 @@ class CorePackageLayersTest {
             replica.proposal replica.blocking replica.forwarding replica.loop
             backup offline
             group.env group.connection group.relay group.routing group.placement group.memory group.shard group.health group
-            node"""
+            runtime node"""
                     .split("\\s+"));
 
     private static final Set<Reference> references = new HashSet<>();
@@ -74,10 +65,9 @@ class CorePackageLayersTest {
     /** Reads imports as well as class files, which lack inlined constants and the types that only javadoc names. */
     @BeforeAll
     static void findReferences() throws IOException {
-        for (JavaClass each : new ClassFileImporter()
-                .importUrl(RaftNode.class.getProtectionDomain().getCodeSource().getLocation())) {
-            Path source = SOURCES.resolve(topLevelName(each).replace('.', '/') + ".java");
-            if (!each.getName().startsWith(ROOT) || source.endsWith("package-info.java") || !Files.exists(source)) {
+        for (JavaClass each : EngineSources.classes()) {
+            Optional<Path> source = EngineSources.find(topLevelName(each).replace('.', '/') + ".java");
+            if (!each.getName().startsWith(ROOT) || each.getName().endsWith("package-info") || source.isEmpty()) {
                 continue;
             }
             String from = topLevelName(each).substring(ROOT.length());
@@ -88,7 +78,7 @@ class CorePackageLayersTest {
                     references.add(new Reference(from, to.substring(ROOT.length())));
                 }
             }
-            IMPORT.matcher(Files.readString(source))
+            IMPORT.matcher(Files.readString(source.get()))
                     .results()
                     .forEach(found -> references.add(new Reference(from, found.group(1))));
         }
@@ -132,6 +122,10 @@ class CorePackageLayersTest {
             }
         }
         assertEquals(Set.of("model.message.DigestMessage"), messages);
+    }
+
+    private static Map.Entry<String, Set<String>> allow(String user, String used) {
+        return Map.entry(user, Set.of(used.split(" ")));
     }
 
     private static String topLevelName(JavaClass type) {

@@ -5,18 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.coverage.CoverageRecorder;
+import dev.huck.raft.core.testing.EngineSources;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class CoverageMarkUseTest {
@@ -27,11 +26,7 @@ class CoverageMarkUseTest {
     void everyMarkIsUsedAtExactlyOnePlace() throws IOException {
         Map<String, Integer> uses = new TreeMap<>();
         Arrays.stream(CoverageMark.values()).forEach(mark -> uses.put(mark.name(), 0));
-        List<Path> sources;
-        try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
-            sources = files.filter(file -> file.toString().endsWith(".java")).toList();
-        }
-        for (Path source : sources) {
+        for (Path source : EngineSources.files()) {
             USE.matcher(Files.readString(source)).results().forEach(use -> uses.merge(use.group(1), 1, Integer::sum));
         }
         uses.values().removeIf(count -> count == 1);

@@ -3,6 +3,7 @@ package dev.huck.raft.core.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.raft.core.testing.EngineSources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
  * queues are.
  */
 class NoThreadBlockingCallsTest {
-    private static final Path ENGINE = Path.of("src/main/java/dev/huck/raft/core");
     private static final Pattern BLOCKING_CALL = Pattern.compile(
             "CountDownLatch|BlockingQueue|BlockingDeque|CyclicBarrier|Semaphore"
                     + "|Phaser|Exchanger|Thread\\.sleep|\\.(wait|await|park|parkNanos)\\(|(?<!options)\\.join\\(\\)|[fF]uture\\.get\\(");
@@ -44,18 +43,15 @@ class NoThreadBlockingCallsTest {
     @Test
     void engineSourcesContainNoBlockingCalls() throws IOException {
         List<String> waits = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(ENGINE)) {
-            List<Path> sources = files.filter(file -> file.toString().endsWith(".java"))
-                    .filter(file -> !EXEMPT_FILES.contains(file.getFileName().toString()))
-                    .sorted()
-                    .toList();
-            assertTrue(sources.size() > 150, "the engine's sources are not at " + ENGINE.toAbsolutePath());
-            for (Path source : sources) {
-                for (String line : Files.readAllLines(source)) {
-                    String code = line.replaceFirst("^\\s*(\\*|//|/\\*).*", "");
-                    if (BLOCKING_CALL.matcher(code).find()) {
-                        waits.add(source.getFileName() + " " + code.strip());
-                    }
+        List<Path> sources = EngineSources.files().stream()
+                .filter(file -> !EXEMPT_FILES.contains(file.getFileName().toString()))
+                .toList();
+        assertTrue(sources.size() > 150, "only " + sources.size() + " sources were found");
+        for (Path source : sources) {
+            for (String line : Files.readAllLines(source)) {
+                String code = line.replaceFirst("^\\s*(\\*|//|/\\*).*", "");
+                if (BLOCKING_CALL.matcher(code).find()) {
+                    waits.add(source.getFileName() + " " + code.strip());
                 }
             }
         }

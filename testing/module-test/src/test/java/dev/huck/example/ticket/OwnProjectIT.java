@@ -76,8 +76,8 @@ class OwnProjectIT {
         }
         run(folder, "tar", "xzf", archive.toString());
         Path sources = folder.resolve(archive.getFileName().toString().replace(".tar.gz", ""));
-        String parts = "huck-bom,raft-api,raft-core,log-segment,transport-redcon,service-http,huck-server,raft-json,"
-                + "raft-testkit,huck-client";
+        String parts = "huck-bom,raft-api,raft-runtime,raft-core,log-segment,transport-redcon,service-http,"
+                + "huck-server,raft-json,raft-testkit,huck-client";
         maven(sources, "install", "-DskipTests", "-pl", ":" + parts.replace(",", ",:"), "-am");
         for (String part : parts.split(",")) {
             try (Stream<Path> files = Files.walk(repository.resolve("dev/huck/" + part))) {

@@ -15,8 +15,8 @@ import dev.huck.raft.core.model.message.PeerMessage;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
+import dev.huck.raft.core.testing.DecodingTransport;
 import dev.huck.raft.core.testing.ManualEventThread;
-import dev.huck.raft.core.testing.TestTransport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +40,7 @@ class MemberStatusPollerTest {
             1,
             new DataDirectoryIncarnation(1, 1),
             "host:1",
-            TestTransport.decoding((address, message) -> {
+            new DecodingTransport((address, message) -> {
                 asked.add(address);
                 sent.add(message);
             }),

@@ -30,8 +30,8 @@ import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
+import dev.huck.raft.core.testing.DecodingTransport;
 import dev.huck.raft.core.testing.ManualEventThread;
-import dev.huck.raft.core.testing.TestTransport;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,7 +61,7 @@ class MembershipRequestHandlerTest {
     private boolean hasGroups;
     private final List<RaftEvent> proposed = new ArrayList<>();
     private final PeerMessenger peers = new PeerMessenger(
-            1, new DataDirectoryIncarnation(1, 1), "host:1", TestTransport.decoding(sent::put), 1, new NodeMetrics());
+            1, new DataDirectoryIncarnation(1, 1), "host:1", new DecodingTransport(sent::put), 1, new NodeMetrics());
     private final Configuration two =
             new Configuration(1, List.of(member(1), member(2)), Configuration.Settings.DEFAULT);
     private final MembershipRequestHandler handler = new MembershipRequestHandler(

@@ -26,10 +26,10 @@ import dev.huck.raft.core.platform.jvm.VersionHold;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
+import dev.huck.raft.core.testing.DecodingTransport;
 import dev.huck.raft.core.testing.ManualEventThread;
 import dev.huck.raft.core.testing.NodeTestEnvironment;
 import dev.huck.raft.core.testing.RecordedLog;
-import dev.huck.raft.core.testing.TestTransport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -73,7 +73,7 @@ class SelfRegistrationTest {
     private final List<JoinRequest> asked = new ArrayList<>();
     private final Set<String> askedAt = new TreeSet<>();
     private final PeerMessenger peers = new PeerMessenger(
-            9, new DataDirectoryIncarnation(1, 1), "host:9", TestTransport.decoding(this::sent), 1, new NodeMetrics());
+            9, new DataDirectoryIncarnation(1, 1), "host:9", new DecodingTransport(this::sent), 1, new NodeMetrics());
     private Configuration configuration = Configuration.EMPTY;
     private long commit;
     private long leader = 1;

@@ -18,8 +18,8 @@ import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.core.replica.wire.PeerEnvelope;
+import dev.huck.raft.core.testing.DecodingTransport;
 import dev.huck.raft.core.testing.ManualEventThread;
-import dev.huck.raft.core.testing.TestTransport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -55,7 +55,7 @@ class IncarnationTrackerTest {
         record = record.withSeen(
                 LongStream.range(2, 2L + stores).boxed().collect(Collectors.toMap(id -> id, id -> FIRST)));
         PeerMessenger peers =
-                new PeerMessenger(1, FIRST, "host:1", TestTransport.decoding(sent::put), 1, new NodeMetrics());
+                new PeerMessenger(1, FIRST, "host:1", new DecodingTransport(sent::put), 1, new NodeMetrics());
         return new IncarnationTracker(
                 record,
                 (change, whenDurable) -> disk.execute(() -> {

@@ -15,6 +15,7 @@ import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
+import dev.huck.raft.core.testing.DecodingTransport;
 import dev.huck.raft.core.testing.ManualEventThread;
 import dev.huck.raft.core.testing.NodeTestEnvironment;
 import dev.huck.raft.core.testing.TestTransport;
@@ -36,7 +37,7 @@ class PeerTransportCallerTest {
     /** The last message sent to each address. */
     private final Map<String, PeerMessage> sent = new HashMap<>();
 
-    private final TestTransport transport = TestTransport.decoding(sent::put);
+    private final TestTransport transport = new DecodingTransport(sent::put);
     private final NodeEnvironment environment = new NodeTestEnvironment(store -> store) {
         @Override
         public EventThread newThread(String name) {

@@ -1,6 +1,7 @@
 package dev.huck.raft.testkit.cli;
 
 import dev.huck.raft.core.node.RaftNode;
+import dev.huck.raft.core.runtime.AbstractNode;
 import dev.huck.raft.testkit.sim.Simulation;
 import dev.huck.raft.testkit.sim.profile.SimulationRunSpec;
 import java.io.IOException;
@@ -156,7 +157,7 @@ final class SimulationSeedLedger implements AutoCloseable {
     /** A checksum of the engine's and the simulator's code. */
     private static String code() throws IOException {
         CRC32C checksum = new CRC32C();
-        for (Class<?> part : List.of(RaftNode.class, Simulation.class)) {
+        for (Class<?> part : List.of(RaftNode.class, AbstractNode.class, Simulation.class)) {
             try {
                 Path place = Path.of(
                         part.getProtectionDomain().getCodeSource().getLocation().toURI());

@@ -6,6 +6,7 @@ import dev.huck.raft.testkit.sim.profile.SimulationRunSpec;
 import dev.huck.raft.testkit.sim.world.SimWorld;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A bug is read from a text file with the lines {@code title:}, {@code search:} (for bugs of the consensus core: the
  * options of a model-checking search that finds the bug), {@code needs:} (rare features that a run must have to reveal
- * the bug: see {@link SimulationRunProfile#has}) and {@code file:} (relative to the source folder), followed by changes. In each
+ * the bug: see {@link SimulationRunProfile#has}) and {@code file:} (relative to its source folder), followed by changes. In each
  * change, the lines between {@code <<<<} and {@code ====} are replaced by the lines up to {@code >>>>}. A further
  * {@code file:} starts the changes of another file. The old lines must occur exactly once: a patch that does not match
  * the sources is an error.
@@ -135,15 +136,15 @@ final class PlantedBug {
     /**
      * Applies the changes.
      *
-     * @param sources the source folder
-     * @return the changed files' contents, by path relative to the source folder
+     * @param sources the source folders, one of which has each changed file
+     * @return the changed files' contents, by path relative to its source folder
      */
-    Map<String, String> plant(Path sources) throws IOException {
+    Map<String, String> plant(List<Path> sources) throws IOException {
         Map<String, String> changed = new LinkedHashMap<>();
         for (SourceEdit edit : edits) {
             String before = changed.get(edit.file);
             if (before == null) {
-                before = Files.readString(sources.resolve(edit.file));
+                before = Files.readString(locate(edit.file, sources));
             }
             int at = before.indexOf(edit.find);
             if (at < 0 || before.indexOf(edit.find, at + 1) >= 0) {
@@ -154,5 +155,13 @@ final class PlantedBug {
                     edit.file, before.substring(0, at) + edit.replacement + before.substring(at + edit.find.length()));
         }
         return changed;
+    }
+
+    private static Path locate(String file, List<Path> sources) throws NoSuchFileException {
+        return sources.stream()
+                .map(folder -> folder.resolve(file))
+                .filter(Files::exists)
+                .findFirst()
+                .orElseThrow(() -> new NoSuchFileException(file, null, "it is in none of " + sources));
     }
 }

@@ -3,6 +3,7 @@ package dev.huck.raft.testkit.planted;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.internal.Texts;
 import dev.huck.raft.core.node.RaftNode;
+import dev.huck.raft.core.runtime.AbstractNode;
 import dev.huck.raft.testkit.sim.Simulation;
 import dev.huck.raft.testkit.sim.SimulationEntryPoint;
 import dev.huck.raft.testkit.sim.profile.SimulationRunSpec;
@@ -203,12 +204,14 @@ public final class PlantedBugRunner {
     }
 
     Map<String, byte[]> compile(PlantedBug bug) throws IOException {
-        return InMemoryCompiler.compile(bug.plant(home.resolve("raft-core/src/main/java")), classPath());
+        List<Path> sources =
+                List.of(home.resolve("raft-core/src/main/java"), home.resolve("modules/raft-runtime/src/main/java"));
+        return InMemoryCompiler.compile(bug.plant(sources), classPath());
     }
 
     private static String classPath() {
         List<String> places = new ArrayList<>();
-        for (Class<?> one : List.of(RaftNode.class, Node.class, Logger.class)) {
+        for (Class<?> one : List.of(RaftNode.class, AbstractNode.class, Node.class, Logger.class)) {
             try {
                 places.add(Path.of(one.getProtectionDomain()
                                 .getCodeSource()

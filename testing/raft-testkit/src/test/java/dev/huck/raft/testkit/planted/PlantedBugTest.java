@@ -27,21 +27,21 @@ class PlantedBugTest {
         Files.writeString(folder.resolve("A.java"), "a\n    one();\nb\n");
         assertEquals(
                 Map.of("A.java", "a\n    two();\nb\n"),
-                PlantedBug.read("x", BUG).plant(folder));
+                PlantedBug.read("x", BUG).plant(List.of(folder)));
     }
 
     @Test
     void patchThatDoesNotMatchTheSourcesIsAnError() throws IOException {
         Files.writeString(folder.resolve("A.java"), "a\nb\n");
         assertThrows(
-                IllegalStateException.class, () -> PlantedBug.read("x", BUG).plant(folder));
+                IllegalStateException.class, () -> PlantedBug.read("x", BUG).plant(List.of(folder)));
     }
 
     @Test
     void patchThatMatchesTwiceIsAnError() throws IOException {
         Files.writeString(folder.resolve("A.java"), "    one();\n    one();\n");
         assertThrows(
-                IllegalStateException.class, () -> PlantedBug.read("x", BUG).plant(folder));
+                IllegalStateException.class, () -> PlantedBug.read("x", BUG).plant(List.of(folder)));
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.huck.raft.testkit.storm.reload;
 
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.core.node.RaftNode;
+import dev.huck.raft.core.runtime.AbstractNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -26,7 +27,7 @@ final class ProgramClasses {
         this.location = location(test);
         String[] parts = test.getName().split("\\.", 3);
         this.prefix = parts.length == 3 ? parts[0] + "." + parts[1] + "." : test.getName();
-        for (Class<?> each : Set.of(Machine.class, RaftNode.class, ProgramClasses.class)) {
+        for (Class<?> each : Set.of(Machine.class, RaftNode.class, AbstractNode.class, ProgramClasses.class)) {
             shared.add(location(each));
         }
         try {

@@ -1,4 +1,4 @@
-package dev.huck.raft.core.node;
+package dev.huck.raft.core.runtime;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.platform.env.ReplicaIdentity;

@@ -1,4 +1,4 @@
-package dev.huck.raft.core.node;
+package dev.huck.raft.core.runtime;
 
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.spi.LogPosition;

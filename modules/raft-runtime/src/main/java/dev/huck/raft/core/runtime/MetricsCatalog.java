@@ -1,4 +1,4 @@
-package dev.huck.raft.core.node;
+package dev.huck.raft.core.runtime;
 
 import dev.huck.raft.api.Health;
 import dev.huck.raft.api.MemberInfo;

@@ -1,4 +1,4 @@
-package dev.huck.raft.core.node;
+package dev.huck.raft.core.runtime;
 
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
@@ -304,7 +304,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
         return machineMetrics.read(runner(), context()::machine);
     }
 
-    ReplicatedClientState replicatedClients() {
+    public ReplicatedClientState replicatedClients() {
         return wiring().replicatedClients();
     }
 

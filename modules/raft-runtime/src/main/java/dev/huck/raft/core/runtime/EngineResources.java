@@ -1,4 +1,4 @@
-package dev.huck.raft.core.node;
+package dev.huck.raft.core.runtime;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
@@ -62,7 +62,7 @@ public record EngineResources(
     }
 
     /** Returns what the engine restores if the options name a backup. */
-    RestoreInput restoreInput() {
+    public RestoreInput restoreInput() {
         return new RestoreInput(
                 options,
                 AbstractNode.advertisedAddress(options, transport),

@@ -1,4 +1,4 @@
-package dev.huck.raft.core.node;
+package dev.huck.raft.core.runtime;
 
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.ClusterHealth;
@@ -446,7 +446,7 @@ public abstract class AbstractNode implements Node, Gateway {
      * delivered once the node exists.
      */
     @SuppressWarnings("FutureReturnValueIgnored") // no caller needs the resulting future
-    protected static Consumer<Throwable> failureHandler(CompletableFuture<? extends AbstractNode> opened) {
+    public static Consumer<Throwable> failureHandler(CompletableFuture<? extends AbstractNode> opened) {
         // Even querying a future allocates memory, and a future would swallow an exception that the node throws.
         AtomicReference<@Nullable AbstractNode> known = new AtomicReference<>();
         opened.thenAccept(known::set);
@@ -522,7 +522,7 @@ public abstract class AbstractNode implements Node, Gateway {
     }
 
     /** Returns a future that completes when the node has stopped, exceptionally if the node has failed. */
-    protected final CompletionStage<Void> closed() {
+    public final CompletionStage<Void> closed() {
         return closed;
     }
 

@@ -1,4 +1,4 @@
-package dev.huck.raft.core.node;
+package dev.huck.raft.core.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -4,9 +4,6 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.api.spi.Lane;
 import dev.huck.raft.api.spi.Transport;
-import dev.huck.raft.core.model.message.PeerMessage;
-import dev.huck.raft.core.replica.wire.MalformedFrameException;
-import dev.huck.raft.core.replica.wire.PeerCodec;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,17 +23,6 @@ public class TestTransport implements Transport {
 
     public TestTransport(BiConsumer<String, byte[]> sent) {
         this.sent = sent;
-    }
-
-    /** Returns a transport that passes on the message of each frame. */
-    public static TestTransport decoding(BiConsumer<String, PeerMessage> sent) {
-        return new TestTransport((address, frame) -> {
-            try {
-                sent.accept(address, PeerCodec.decode(frame).message());
-            } catch (MalformedFrameException e) {
-                throw new AssertionError(e);
-            }
-        });
     }
 
     public @Nullable Lane lastLane() {
