@@ -49,7 +49,7 @@ class InvalidJoinMessagesTest {
             }
             for (String text : List.of("", "welcome", "BUSY", "UNKNOWN")) {
                 all.add(new JoinReply(store, true, text));
-                all.add(new ConfirmJoin(store, new LogPosition(text.length(), 1)));
+                all.add(new ConfirmJoin(store, new LogPosition(text.length(), 1), ""));
                 all.add(new JoinReply(store, false, text));
             }
             if (store != self) {

@@ -207,16 +207,16 @@ class SelfRegistrationTest {
         LogPosition basis = new LogPosition(4, 4);
         registration.start(Options.builder().join("host:1").readmit(true).build());
         asked.clear();
-        registration.confirm(new ConfirmJoin(8, basis), "host:1");
+        registration.confirm(new ConfirmJoin(8, basis, ""), "host:1");
         assertEquals(List.of(), asked, "another node was here before");
-        registration.confirm(new ConfirmJoin(9, basis), "host:1");
+        registration.confirm(new ConfirmJoin(9, basis, ""), "host:1");
         assertEquals(List.of(new JoinRequest(member(9, "host:9", VotingStatus.JOINING), false, true, basis)), asked);
         commit = 5;
         setConfiguration(5, member(1, "host:1", VotingStatus.VOTER), member(9, "host:9", VotingStatus.JOINING));
         askedWithin(3 * SECOND);
         setConfiguration(6, member(1, "host:1", VotingStatus.VOTER));
         asked.clear();
-        registration.confirm(new ConfirmJoin(9, basis), "host:1");
+        registration.confirm(new ConfirmJoin(9, basis, ""), "host:1");
         assertEquals(List.of(), asked, "an operator has removed it");
     }
 

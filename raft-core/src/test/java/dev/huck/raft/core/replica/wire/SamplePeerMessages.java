@@ -118,7 +118,7 @@ final class SamplePeerMessages {
                 new JoinRequest(member, false, true),
                 new JoinRequest(member, false, true, POSITION),
                 new JoinRequest(member, true, false, POSITION),
-                new ConfirmJoin(-77, POSITION),
+                new ConfirmJoin(-77, POSITION, ""),
                 new ConfirmJoin(-77, POSITION, "clone\nset"),
                 new JoinReply(-77, true, "welcome"),
                 new MemberStatusMessage.StatusRequest(5),

@@ -4,6 +4,7 @@ import dev.huck.raft.api.ClusterHealth.NodeDetails;
 import dev.huck.raft.api.NodeProblem;
 import dev.huck.raft.core.group.env.GroupFrames;
 import dev.huck.raft.core.model.entry.Checksums;
+import dev.huck.raft.core.model.group.GroupDirectoryCodec;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -129,10 +130,7 @@ record HealthFrame(
         out.writeLong(replica.term());
         out.writeUTF(replica.leader());
         out.writeLong(replica.configurationIndex());
-        out.writeInt(replica.voters().size());
-        for (String voter : replica.voters()) {
-            out.writeUTF(voter);
-        }
+        GroupDirectoryCodec.writeNames(replica.voters(), out);
     }
 
     /** Returns null if the bytes are not an undamaged frame. */
@@ -198,10 +196,7 @@ record HealthFrame(
         long term = in.readLong();
         String leader = in.readUTF();
         long configurationIndex = in.readLong();
-        List<String> voters = new ArrayList<>();
-        for (int left = in.readInt(); left > 0; left--) {
-            voters.add(in.readUTF());
-        }
+        List<String> voters = GroupDirectoryCodec.readNames(in);
         return new ReplicaState(groupId, group, condition, term, leader, configurationIndex, voters);
     }
 

@@ -1,10 +1,10 @@
 package dev.huck.raft.core.group.health;
 
+import dev.huck.raft.core.model.group.GroupDirectoryCodec;
 import dev.huck.raft.core.platform.jvm.VersionHold;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -55,10 +55,7 @@ public record ProgramReport(
             out.writeInt(kind.getValue().schemaHash());
             out.writeInt(kind.getValue().inUse());
         }
-        out.writeInt(groupsBehind.size());
-        for (String group : groupsBehind) {
-            out.writeUTF(group);
-        }
+        GroupDirectoryCodec.writeNames(groupsBehind, out);
     }
 
     static ProgramReport read(DataInputStream in) throws IOException {
@@ -70,10 +67,6 @@ public record ProgramReport(
         for (int left = in.readInt(); left > 0; left--) {
             kinds.put(in.readUTF(), new Kind(in.readInt(), in.readInt(), in.readInt()));
         }
-        List<String> groupsBehind = new ArrayList<>();
-        for (int left = in.readInt(); left > 0; left--) {
-            groupsBehind.add(in.readUTF());
-        }
-        return new ProgramReport(run, hold, hasReplayed, protocol, kinds, groupsBehind);
+        return new ProgramReport(run, hold, hasReplayed, protocol, kinds, GroupDirectoryCodec.readNames(in));
     }
 }

@@ -155,7 +155,8 @@ public final class GroupDirectoryCodec {
                 : null;
     }
 
-    private static void writeNames(Collection<String> names, DataOutput out) throws IOException {
+    /** Writes the names of nodes or groups, after their number. */
+    public static void writeNames(Collection<String> names, DataOutput out) throws IOException {
         out.writeInt(names.size());
         for (String name : names) {
             out.writeUTF(name);
@@ -209,7 +210,8 @@ public final class GroupDirectoryCodec {
         return STATES.get(code);
     }
 
-    private static List<String> readNames(DataInput in) throws IOException {
+    /** Reads what {@link #writeNames} has written. */
+    public static List<String> readNames(DataInput in) throws IOException {
         List<String> names = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
             names.add(in.readUTF());

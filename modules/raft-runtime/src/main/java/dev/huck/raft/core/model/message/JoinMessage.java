@@ -41,10 +41,6 @@ public sealed interface JoinMessage extends PeerMessage {
      * @param program the leader's {@link ProgramSummary#encode summary}; empty for none
      */
     record ConfirmJoin(long storeId, LogPosition basis, String program) implements JoinMessage {
-        public ConfirmJoin(long storeId, LogPosition basis) {
-            this(storeId, basis, "");
-        }
-
         @Override
         public void handle(Handler handler) {
             handler.on(this);

@@ -145,7 +145,7 @@ public final class StatePersistence {
             tracker.recordState();
             outcomes.endBatch();
         } else {
-            snapshots.commit();
+            state.commit();
             tracker.onStateCommitted();
         }
     }
@@ -181,7 +181,7 @@ public final class StatePersistence {
         if (state.disk() == null) {
             snapshots.capture();
         } else {
-            snapshots.commit();
+            state.commit();
         }
         snapshotThread.execute(() -> machineThread.execute(() -> {
             isSavingAtClose = false;

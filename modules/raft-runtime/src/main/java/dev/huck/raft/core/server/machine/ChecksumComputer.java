@@ -11,7 +11,6 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -109,11 +108,7 @@ public final class ChecksumComputer {
         }
         if (disk != null) {
             disk.cancelCheckpoint();
-            try {
-                disk.commit(state.engineState());
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            state.commit();
         }
         ComparableState comparable;
         try {

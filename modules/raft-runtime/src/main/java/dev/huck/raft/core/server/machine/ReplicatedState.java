@@ -18,7 +18,9 @@ import dev.huck.raft.core.server.program.AddedState;
 import dev.huck.raft.core.server.program.MachineWrappers;
 import dev.huck.raft.core.server.session.SessionTable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -346,6 +348,15 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
 
     EngineState engineState() {
         return new EngineState(position(), configuration, stamp, digest.value(), clients);
+    }
+
+    /** Commits a state on disk. */
+    public void commit() {
+        try {
+            Objects.requireNonNull(disk()).commit(engineState());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /**

@@ -15,8 +15,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.io.UncheckedIOException;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -77,7 +75,7 @@ public final class SnapshotTaker {
         DiskStateKeeper disk = state.disk();
         if (disk != null) {
             disk.cancelCheckpoint(); // A checksum gives way to a snapshot.
-            commit(disk);
+            state.commit();
         }
         Snapshot captured;
         boolean hasTimers;
@@ -128,12 +126,11 @@ public final class SnapshotTaker {
      * marker, and any other state is {@linkplain #capture captured}.
      */
     public void persist() {
-        DiskStateKeeper disk = state.disk();
-        if (disk == null) {
+        if (state.disk() == null) {
             capture();
             return;
         }
-        commit(disk);
+        state.commit();
         EngineState at = state.engineState();
         int restores = state.restores();
         snapshotThread.execute(() -> save(at.position(), () -> {
@@ -160,20 +157,7 @@ public final class SnapshotTaker {
         boolean isVerified = state.unverifiedUntil() == 0;
         if (disk != null
                 && disk.isCommitDueAfter(LogEntryCodec.uncompressedLength(applied.payload()), maxBytes, isVerified)) {
-            commit(disk);
-        }
-    }
-
-    /** Commits a state on disk. */
-    public void commit() {
-        commit(Objects.requireNonNull(state.disk()));
-    }
-
-    private void commit(DiskStateKeeper disk) {
-        try {
-            disk.commit(state.engineState());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            state.commit();
         }
     }
 
