@@ -9,10 +9,9 @@ import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.engine.ClusterAdmin;
-import dev.huck.raft.core.engine.QuorumContact;
+import dev.huck.raft.core.engine.EngineStatus;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.message.TransportMessage;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
@@ -35,7 +34,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
 /** Implements Huck's cluster status and administration interface on top of Ratis. Thread-safe. */
-final class RatisClusterAdmin implements ClusterAdmin, QuorumContact {
+final class RatisClusterAdmin implements ClusterAdmin {
     private final ProcessResources host;
     private final GroupIdentity folder;
     private final SnapshotStore snapshots;
@@ -162,19 +161,32 @@ final class RatisClusterAdmin implements ClusterAdmin, QuorumContact {
     }
 
     @Override
-    public long catchUpIndex() {
+    public EngineStatus engineStatus() {
+        long leaderCommitIndex = leaderCommitIndex();
+        Optional<EngineStatus.QuorumContact> contact =
+                parts == null || stopped ? Optional.empty() : RatisQuorumContact.of(parts.ratis());
+        return new EngineStatus(
+                stopping,
+                /* bootstrapStatus= */ "",
+                catchUpIndex(leaderCommitIndex),
+                leaderCommitIndex,
+                /* eventLoopStalledNanos= */ 0,
+                /* diskStalledNanos= */ 0,
+                /* canDemote= */ false,
+                contact.orElse(EngineStatus.QuorumContact.NONE),
+                Map.of(),
+                Map.of("engine", RatisEngine.NAME, "recovering", "no"));
+    }
+
+    private long catchUpIndex(long committed) {
         // A node that is about to vote is not ready yet, so that an operator can count on its vote.
-        if (catchUpIndex == Long.MAX_VALUE && folder.origin() != NodeIdentityFile.JoinMode.STAGING) {
-            long committed = leaderCommitIndex();
-            if (committed > 0) {
-                catchUpIndex = committed;
-            }
+        if (catchUpIndex == Long.MAX_VALUE && committed > 0 && folder.origin() != NodeIdentityFile.JoinMode.STAGING) {
+            catchUpIndex = committed;
         }
         return catchUpIndex;
     }
 
-    @Override
-    public long leaderCommitIndex() {
+    private long leaderCommitIndex() {
         return parts == null || stopped
                 ? 0
                 : parts.ratis()
@@ -204,11 +216,6 @@ final class RatisClusterAdmin implements ClusterAdmin, QuorumContact {
                         .anyMatch(other -> other.getKey().store() == member && !other.getValue());
     }
 
-    @Override
-    public Optional<CommitIndex> lastQuorumContact() {
-        return parts == null ? Optional.empty() : RatisQuorumContact.of(parts.ratis());
-    }
-
     /** Uses the member's commit index, which Ratis never advances beyond the entries that the member has flushed. */
     @Override
     public CompletionStage<Long> syncedIndex(MemberInfo member) {
@@ -227,21 +234,14 @@ final class RatisClusterAdmin implements ClusterAdmin, QuorumContact {
     }
 
     @Override
-    public CompletionStage<List<String>> askPeerTransports(Command command) {
-        return askPeers(PeerRequestHandler.command(command), TransportMessage.MIN_PROTOCOL);
-    }
-
-    @Override
-    public CompletionStage<List<Long>> appliedIndexesOfPeers() {
-        return askPeers(PeerRequestHandler.appliedIndexRequest(), GroupDirectory.EXTENDED_PROTOCOL)
-                .thenApply(answers -> answers.stream().map(Long::valueOf).toList());
-    }
-
-    private CompletionStage<List<String>> askPeers(Message request, int minProtocol) {
+    public CompletionStage<List<String>> askPeers(Command command) {
         RatisComponents wired = parts;
-        if (wired == null || wired.agreed().configuration().protocol() < minProtocol) {
+        if (wired == null || wired.agreed().configuration().protocol() < TransportMessage.MIN_PROTOCOL) {
             return CompletableFuture.completedFuture(List.of());
         }
+        Message request = command.name().equals(APPLIED_INDEX.name())
+                ? PeerRequestHandler.appliedIndexRequest()
+                : PeerRequestHandler.command(command);
         List<CompletableFuture<List<String>>> answers = wired.ratis().members().stream()
                 .filter(member -> !member.getId().equals(folder.name().peerId()))
                 .map(member -> wired.ratis()
@@ -253,21 +253,6 @@ final class RatisClusterAdmin implements ClusterAdmin, QuorumContact {
         return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all ->
                         answers.stream().flatMap(each -> each.join().stream()).toList());
-    }
-
-    @Override
-    public boolean isStopping() {
-        return stopping;
-    }
-
-    @Override
-    public Map<String, Long> metrics() {
-        return host.commonMetrics(status());
-    }
-
-    @Override
-    public Map<String, String> stats() {
-        return host.commonStats(status(), Map.of("engine", RatisEngine.NAME, "recovering", "no"));
     }
 
     /** Asks the members only whether they respond, and takes their roles from this node's status. */
@@ -312,11 +297,6 @@ final class RatisClusterAdmin implements ClusterAdmin, QuorumContact {
     @Override
     public CompletionStage<Void> changeMembersOf(NodeStatus basis, MembershipChange.Builder change) {
         return requireWired(parts).replicaChanges().change(basis, change.build());
-    }
-
-    @Override
-    public boolean canDemote() {
-        return false;
     }
 
     @Override

@@ -1,6 +1,6 @@
 package dev.huck.engine.ratis;
 
-import dev.huck.raft.core.engine.QuorumContact;
+import dev.huck.raft.core.engine.EngineStatus.QuorumContact;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -17,7 +17,7 @@ final class RatisQuorumContact {
 
     private RatisQuorumContact() {}
 
-    static Optional<QuorumContact.CommitIndex> of(RatisDivision ratis) {
+    static Optional<QuorumContact> of(RatisDivision ratis) {
         long term = ratis.leaderTerm();
         return term == 0 || !ratis.isLeaderReady()
                 ? Optional.empty()
@@ -26,7 +26,7 @@ final class RatisQuorumContact {
                         .filter(found -> ratis.leaderTerm() == term);
     }
 
-    private static Optional<QuorumContact.CommitIndex> read(Division own) {
+    private static Optional<QuorumContact> read(Division own) {
         RaftConfiguration members = own.getRaftConf();
         List<RaftPeerId> voters =
                 members.getCurrentPeers().stream().map(RaftPeer::getId).toList();
@@ -44,6 +44,6 @@ final class RatisQuorumContact {
         long index = own.getRaftLog().getLastCommittedIndex() + 1;
         return millis.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new QuorumContact.CommitIndex(index, TimeUnit.MILLISECONDS.toNanos(millis.getAsLong())));
+                : Optional.of(new QuorumContact(index, TimeUnit.MILLISECONDS.toNanos(millis.getAsLong())));
     }
 }

@@ -2,7 +2,7 @@ package dev.huck.raft.core.backup;
 
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.core.engine.ClusterAdmin;
-import dev.huck.raft.core.engine.QuorumContact;
+import dev.huck.raft.core.engine.EngineStatus.QuorumContact;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -50,10 +50,12 @@ final class CommitConfirmer {
         if (now == 0) {
             return CompletableFuture.completedFuture(ArchiveProgress.Confirmation.NONE);
         }
-        if (admin instanceof QuorumContact engine) {
-            return CompletableFuture.completedFuture(engine.lastQuorumContact()
-                    .map(commit -> new ArchiveProgress.Confirmation(commit.index(), now - commit.ageNanos()))
-                    .orElse(ArchiveProgress.Confirmation.NONE));
+        QuorumContact contact = admin.engineStatus().quorumContact();
+        if (contact != null) {
+            return CompletableFuture.completedFuture(
+                    contact.equals(QuorumContact.NONE)
+                            ? ArchiveProgress.Confirmation.NONE
+                            : new ArchiveProgress.Confirmation(contact.commitIndex(), now - contact.ageNanos()));
         }
         return readIndex
                 .get()

@@ -20,8 +20,11 @@ public interface ClusterAdmin {
     /** The error message for an id or address that belongs to no member. */
     String UNKNOWN_PEER = "peer is unknown";
 
-    /** How long {@link #askPeerTransports} waits for a member. */
+    /** How long {@link #askPeers} waits for a member. */
     Duration PEER_TRANSPORT_TIMEOUT = Duration.ofMillis(500);
+
+    /** The one command of {@link #askPeers} that a member's engine answers itself, with a number. Needs protocol 5. */
+    Command APPLIED_INDEX = Command.of("applied-index");
 
     /**
      * Changes the cluster's membership; see {@link dev.huck.raft.api.Node#changeMembers}.
@@ -33,11 +36,6 @@ public interface ClusterAdmin {
     /** Like {@link #changeMembers}, but fails unless the members are still those of the given status. */
     default CompletionStage<Void> changeMembersOf(NodeStatus basis, MembershipChange.Builder change) {
         return changeMembers(change.basedOn(basis.configuration().index()).build());
-    }
-
-    /** Whether the engine can make a voter a learner. */
-    default boolean canDemote() {
-        return true;
     }
 
     /**
@@ -71,49 +69,15 @@ public interface ClusterAdmin {
     /** Returns the node's current status. */
     NodeStatus status();
 
+    /** Returns what the engine knows beyond {@link #status}. It allocates, so it is not for the path of a command. */
+    default EngineStatus engineStatus() {
+        return EngineStatus.EMPTY;
+    }
+
     /**
      * Whether this node is the leader and has not heard from the member for the maximum election timeout. Thread-safe.
      */
     boolean isUnresponsive(long member);
-
-    /** Whether this node was asked to shut down. A stopping node serves its clients until they have disconnected. */
-    default boolean isStopping() {
-        return false;
-    }
-
-    /**
-     * Describes the nodes that this node is waiting for before it can bootstrap a cluster.
-     *
-     * @return a text for operators; empty if this node is not waiting for other nodes
-     */
-    default String bootstrapStatus() {
-        return "";
-    }
-
-    /**
-     * Returns the first commit index that this node has learned from a leader since its start. The node has caught up
-     * once it has applied that index.
-     *
-     * @return the index; {@link Long#MAX_VALUE} while it is unknown
-     */
-    default long catchUpIndex() {
-        return 0;
-    }
-
-    /** Returns the commit index that a leader last announced, which may be beyond this node's log; 0 if unknown. */
-    default long leaderCommitIndex() {
-        return 0;
-    }
-
-    /** Returns for how many nanoseconds the event loop has been running its current batch; 0 if unknown. */
-    default long eventLoopStalledNanos() {
-        return 0;
-    }
-
-    /** Returns for how many nanoseconds the log's pending writes have made no progress; 0 if unknown. */
-    default long diskStalledNanos() {
-        return 0;
-    }
 
     /**
      * Finds out up to which index a member, which may be this node, has synced committed entries to disk.
@@ -125,26 +89,15 @@ public interface ClusterAdmin {
                 new HuckException.Rejected("ERR this node's engine does not track which writes are synced"));
     }
 
-    /** Returns the node's counters; see {@link dev.huck.raft.api.Node#metrics}. */
-    Map<String, Long> metrics();
-
-    /** Returns the node's metrics, sorted by name, for {@code RAFTSTATS}. */
-    Map<String, String> stats();
-
     /** Returns the address and self-reported state of every member, sorted by address, for {@code RAFTPEERS}. */
     CompletionStage<List<Map.Entry<String, String>>> peers();
-
-    /** Returns the applied indexes of the other members that answer within {@link #PEER_TRANSPORT_TIMEOUT}, and speak protocol 5. */
-    default CompletionStage<List<Long>> appliedIndexesOfPeers() {
-        return CompletableFuture.completedFuture(List.of());
-    }
 
     /**
      * Asks the other members' transports to {@linkplain dev.huck.raft.api.spi.Transport#answerPeer answer} a command.
      *
      * @return the answers that arrive in time; none while a member speaks a protocol older than 4
      */
-    default CompletionStage<List<String>> askPeerTransports(Command command) {
+    default CompletionStage<List<String>> askPeers(Command command) {
         return CompletableFuture.completedFuture(List.of());
     }
 }

@@ -171,7 +171,7 @@ public abstract class AbstractNode implements Node, Gateway {
 
     private ClusterAdmin currentCluster() {
         NodeStatus starting = clients().startupStatus();
-        return starting == null ? cluster() : new StartingClusterAdmin(starting, host());
+        return starting == null ? cluster() : new StartingClusterAdmin(starting);
     }
 
     /**
@@ -266,7 +266,8 @@ public abstract class AbstractNode implements Node, Gateway {
 
     @Override
     public Map<String, Long> metrics() {
-        return currentCluster().metrics();
+        ClusterAdmin current = currentCluster();
+        return host().metrics(current.status(), current.engineStatus().metrics());
     }
 
     @Override

@@ -172,7 +172,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
         try {
             BuiltInCommands commands = new BuiltInCommands(
                     host,
-                    new StartingClusterAdmin(StartingClusterAdmin.startupStatus("", 0, Role.FOLLOWER), host),
+                    new StartingClusterAdmin(StartingClusterAdmin.startupStatus("", 0, Role.FOLLOWER)),
                     new ClientCounters(environment.nanoTime(), Map::of),
                     SnapshotStore.open(environment.disk(), options.snapshotsKept()),
                     new BackupSetWriter(host),

@@ -261,7 +261,9 @@ final class MetricsCatalog {
 
     /** Returns the current values of all metrics. Thread-safe. */
     static List<Metric> read(ProcessResources host, ClusterAdmin cluster, ClientCounters clients, Health health) {
-        MetricSources now = new MetricSources(host, cluster, clients, cluster.status(), cluster.metrics(), health);
+        NodeStatus status = cluster.status();
+        Map<String, Long> metrics = host.metrics(status, cluster.engineStatus().metrics());
+        MetricSources now = new MetricSources(host, cluster, clients, status, metrics, health);
         return ALL.stream()
                 .map(each -> new Metric("huck_" + each.name, each.type, each.help, each.samples.apply(now)))
                 .toList();

@@ -7,7 +7,6 @@ import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.server.apply.StateMachineStartup;
 import java.util.List;
 import java.util.Map;
@@ -16,21 +15,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Stands in for the engine's cluster while the node loads its snapshot at startup. Rejects all administration. */
-record StartingClusterAdmin(NodeStatus status, ProcessResources host) implements ClusterAdmin {
+record StartingClusterAdmin(NodeStatus status) implements ClusterAdmin {
     /** Returns the status of a node that has not read its log yet, and so knows no term, index or member. */
     static NodeStatus startupStatus(String nodeId, long storeId, Role role) {
         ConfigurationInfo none = Configuration.EMPTY.describe(0);
         return new NodeStatus(nodeId, storeId, 0, role, 0, Optional.empty(), 0, 0, 0, 0, List.of(), none);
-    }
-
-    @Override
-    public Map<String, Long> metrics() {
-        return host.commonMetrics(status);
-    }
-
-    @Override
-    public Map<String, String> stats() {
-        return host.commonStats(status, Map.of());
     }
 
     @Override

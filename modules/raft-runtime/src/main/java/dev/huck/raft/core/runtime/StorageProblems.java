@@ -30,7 +30,7 @@ final class StorageProblems {
         ProblemSources problems = host.problems();
         problems.add(
                 Kind.SLOW_DISK,
-                self -> TimeUnit.NANOSECONDS.toSeconds(cluster.diskStalledNanos())
+                self -> TimeUnit.NANOSECONDS.toSeconds(cluster.engineStatus().diskStalledNanos())
                                 >= StuckCommandDetector.STUCK_AFTER_SECONDS
                         ? "The disk of node " + self + " has finished no write of " + group + " for over "
                                 + StuckCommandDetector.STUCK_AFTER_SECONDS + " s: check the disk, or replace the node."

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.testing;
 
+import dev.huck.raft.api.Command;
 import dev.huck.raft.api.ConfigurationInfo;
 import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.MembershipChange;
@@ -10,6 +11,7 @@ import dev.huck.raft.api.Voting;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.engine.ClientRequest;
 import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.engine.EngineStatus;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.engine.StateDivergence;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
@@ -21,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -50,6 +51,7 @@ public final class FakeReplicator implements Replicator, ClusterAdmin {
 
     public final Set<Long> silent = new HashSet<>();
     public Role role = Role.LEADER;
+    public int protocol = 1;
     public boolean stopping;
     public Optional<String> leader = Optional.of("127.0.0.1:7481");
     public long leaderPatience;
@@ -83,8 +85,8 @@ public final class FakeReplicator implements Replicator, ClusterAdmin {
     }
 
     @Override
-    public boolean isStopping() {
-        return stopping;
+    public EngineStatus engineStatus() {
+        return new EngineStatus(stopping, "", 0, 0, 0, 0, true, null, Map.of(), Map.of());
     }
 
     @Override
@@ -140,11 +142,6 @@ public final class FakeReplicator implements Replicator, ClusterAdmin {
     @Override
     public void machineRestarted(long appliedIndex, long restored) {
         calls.add("restarted " + appliedIndex);
-    }
-
-    @Override
-    public Map<String, Long> metrics() {
-        return counted.all();
     }
 
     @Override
@@ -218,7 +215,7 @@ public final class FakeReplicator implements Replicator, ClusterAdmin {
                         VersionRange.ONE,
                         VersionRange.ONE,
                         OptionalLong.empty()));
-        ConfigurationInfo configuration = new ConfigurationInfo(4, true, false, false, 1, 1);
+        ConfigurationInfo configuration = new ConfigurationInfo(4, true, false, false, protocol, 1);
         return new NodeStatus("one", 1, 9, role, 3, leader, 12, 11, appliedIndex, 5, members, configuration);
     }
 
@@ -228,8 +225,9 @@ public final class FakeReplicator implements Replicator, ClusterAdmin {
     }
 
     @Override
-    public Map<String, String> stats() {
-        return new TreeMap<>(Map.of("term", "3", "applied_index", "10", "num_peers", "1"));
+    public CompletionStage<List<String>> askPeers(Command command) {
+        calls.add("ask " + command.name());
+        return CompletableFuture.completedFuture(List.of());
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.huck.raft.api.PastEvent;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.RaftEvent;
 import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.engine.EngineStatus;
 import dev.huck.raft.core.platform.memory.MemoryLogStoreProvider;
 import dev.huck.raft.core.replica.monitor.NodeStatusReports;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
@@ -37,12 +38,8 @@ public final class RaftClusterAdmin implements ClusterAdmin {
 
     @Override
     public NodeStatus status() {
-        return status(loop.view());
-    }
-
-    private NodeStatus status(RaftStatusView view) {
         return NodeStatusReports.status(
-                view, group.record, group.peers, group.machine.appliedIndex(), loop.isStopped());
+                loop.view(), group.record, group.peers, group.machine.appliedIndex(), loop.isStopped());
     }
 
     @Override
@@ -51,59 +48,25 @@ public final class RaftClusterAdmin implements ClusterAdmin {
     }
 
     @Override
-    public CompletionStage<List<String>> askPeerTransports(Command command) {
+    public CompletionStage<List<String>> askPeers(Command command) {
         return group.peerTransports.askAll(loop.view().configuration(), command);
     }
 
     @Override
-    public CompletionStage<List<Long>> appliedIndexesOfPeers() {
-        return group.peerTransports.askAppliedIndexes(loop.view().configuration());
-    }
-
-    @Override
-    public boolean isStopping() {
-        return group.shutdown.isInProgress();
-    }
-
-    @Override
-    public String bootstrapStatus() {
-        return group.bootstrap.waitReason();
-    }
-
-    @Override
-    public long catchUpIndex() {
-        return group.observer.catchUp().catchUpIndex();
-    }
-
-    @Override
-    public long leaderCommitIndex() {
-        return group.observer.catchUp().leaderCommitIndex();
-    }
-
-    @Override
-    public long eventLoopStalledNanos() {
-        return loop.stalledNanos();
-    }
-
-    @Override
-    public long diskStalledNanos() {
-        return group.writer.stalledNanos();
-    }
-
-    @Override
-    public Map<String, String> stats() {
+    public EngineStatus engineStatus() {
         RaftStatusView view = loop.view();
         long diverged = group.observer.divergence().ownDivergenceIndex();
-        return group.host.commonStats(
-                status(view), NodeStatusReports.raftEngineStats(view, group.observer.contactNanos(), diverged));
-    }
-
-    @Override
-    public Map<String, Long> metrics() {
-        RaftStatusView view = loop.view();
-        Map<String, Long> all = group.host.commonMetrics(status(view));
-        all.putAll(NodeStatusReports.raftEngineMetrics(view, group.limits, group.inboundLimiter));
-        return all;
+        return new EngineStatus(
+                group.shutdown.isInProgress(),
+                group.bootstrap.waitReason(),
+                group.observer.catchUp().catchUpIndex(),
+                group.observer.catchUp().leaderCommitIndex(),
+                loop.stalledNanos(),
+                group.writer.stalledNanos(),
+                /* canDemote= */ true,
+                /* quorumContact= */ null,
+                NodeStatusReports.raftEngineMetrics(view, group.limits, group.inboundLimiter),
+                NodeStatusReports.raftEngineStats(view, group.observer.contactNanos(), diverged));
     }
 
     @Override
@@ -129,7 +92,7 @@ public final class RaftClusterAdmin implements ClusterAdmin {
             // Synced entries beyond the commit index may still be replaced.
             figures.put(SYNCED_INDEX, Math.min(group.raft.syncedIndex(), group.raft.commitIndex()));
         }
-        figures.put("stopping", isStopping() ? 1L : 0L);
+        figures.put("stopping", group.shutdown.isInProgress() ? 1L : 0L);
         return figures;
     }
 

@@ -30,12 +30,12 @@ public final class CatchUpTracker {
         }
     }
 
-    /** See {@link dev.huck.raft.core.engine.ClusterAdmin#leaderCommitIndex}. */
+    /** See {@link dev.huck.raft.core.engine.EngineStatus#leaderCommitIndex}. */
     public long leaderCommitIndex() {
         return leaderCommitIndex;
     }
 
-    /** See {@link dev.huck.raft.core.engine.ClusterAdmin#catchUpIndex}. */
+    /** See {@link dev.huck.raft.core.engine.EngineStatus#catchUpIndex}. */
     public long catchUpIndex() {
         return catchUpIndex;
     }

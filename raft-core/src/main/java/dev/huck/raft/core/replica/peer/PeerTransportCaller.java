@@ -4,7 +4,6 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.message.TransportMessage;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
@@ -23,9 +22,6 @@ import org.slf4j.Logger;
 public final class PeerTransportCaller {
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
-    /** The one request that the engine answers itself. */
-    private static final Command APPLIED_INDEX = Command.of("applied-index");
-
     private final ProcessResources host;
     private final LongSupplier appliedIndex;
     private final EventThread timers;
@@ -43,7 +39,7 @@ public final class PeerTransportCaller {
         this.lastCall = new AtomicLong(host.environment().wallNanos());
     }
 
-    /** See {@link ClusterAdmin#askPeerTransports}. */
+    /** See {@link ClusterAdmin#askPeers}. */
     public CompletionStage<List<String>> askAll(Configuration configuration, Command command) {
         CompletionStage<List<String>> all = CompletableFuture.completedFuture(List.of());
         if (configuration.protocol() < TransportMessage.MIN_PROTOCOL || configuration.member(peers.self()) == null) {
@@ -56,15 +52,6 @@ public final class PeerTransportCaller {
             }
         }
         return all;
-    }
-
-    /** See {@link ClusterAdmin#appliedIndexesOfPeers}. */
-    public CompletionStage<List<Long>> askAppliedIndexes(Configuration configuration) {
-        return configuration.protocol() < GroupDirectory.EXTENDED_PROTOCOL
-                ? CompletableFuture.completedFuture(List.of())
-                : askAll(configuration, APPLIED_INDEX)
-                        .thenApply(
-                                answers -> answers.stream().map(Long::valueOf).toList());
     }
 
     private CompletionStage<List<String>> ask(Member member, Command command) {
@@ -85,7 +72,7 @@ public final class PeerTransportCaller {
 
     /** Answers another member, on the thread for files, because listing many clients would delay the event loop. */
     public void onRequest(TransportMessage.TransportRequest request, String sender) {
-        if (request.command().name().equals(APPLIED_INDEX.name())) {
+        if (request.command().name().equals(ClusterAdmin.APPLIED_INDEX.name())) {
             peers.send(
                     sender,
                     0,

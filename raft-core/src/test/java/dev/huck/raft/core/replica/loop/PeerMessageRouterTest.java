@@ -97,7 +97,7 @@ final class PeerMessageRouterTest {
         TestNode asking = cluster.startVoters(2, Options::builder).get(0);
         cluster.loses = envelope -> envelope.message() instanceof TransportRequest;
         CompletionStage<List<String>> answers =
-                asking.node.asReplica().context().cluster().askPeerTransports(Command.of("list"));
+                asking.node.asReplica().context().cluster().askPeers(Command.of("list"));
         long call = asking.sent(TransportRequest.class).get(0).call();
         long own = asking.node.status().clusterId();
         asking.receive(own + 1, 0, new TransportReply(call, "foreign"));

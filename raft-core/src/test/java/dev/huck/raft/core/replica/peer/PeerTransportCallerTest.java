@@ -93,16 +93,15 @@ class PeerTransportCallerTest {
     void nobodyIsAskedByANonMemberOrInAnOlderProtocol() {
         assertEquals(List.of(), resultNow(caller.askAll(cluster(4, 2, 3), CLIENT_LIST)));
         assertEquals(List.of(), resultNow(caller.askAll(cluster(3, 1, 2), CLIENT_LIST)));
-        assertEquals(List.of(), resultNow(caller.askAppliedIndexes(cluster(4, 1, 2))));
         assertEquals(Map.of(), sent);
     }
 
     @Test
     void appliedIndexIsAnsweredWithoutTheTransport() {
-        CompletionStage<List<Long>> indexes = caller.askAppliedIndexes(cluster(5, 1, 2));
+        CompletionStage<List<String>> indexes = caller.askAll(cluster(5, 1, 2), ClusterAdmin.APPLIED_INDEX);
         caller.onRequest(requestTo("host:2"), "host:1");
         caller.onReply((TransportMessage.TransportReply) sent.get("host:1"));
-        assertEquals(List.of(42L), resultNow(indexes));
+        assertEquals(List.of("42"), resultNow(indexes));
     }
 
     @Test

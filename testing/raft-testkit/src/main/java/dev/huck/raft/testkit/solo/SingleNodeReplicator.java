@@ -160,16 +160,6 @@ final class SingleNodeReplicator implements Replicator, ClusterAdmin {
     }
 
     @Override
-    public Map<String, Long> metrics() {
-        return Map.of();
-    }
-
-    @Override
-    public Map<String, String> stats() {
-        return Map.of();
-    }
-
-    @Override
     public CompletionStage<List<Map.Entry<String, String>>> peers() {
         return CompletableFuture.completedFuture(List.of());
     }

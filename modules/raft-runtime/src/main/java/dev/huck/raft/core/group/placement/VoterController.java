@@ -56,9 +56,8 @@ final class VoterController {
                 && GroupLeaderAgent.isStable(status)
                 && !status.configuration().planned()
                 && step.isIdle()) {
-            VoterPlanner.Step next = new VoterPlanner(
-                            current, members, status.id(), directory.cluster().canDemote())
-                    .next();
+            boolean canDemote = directory.cluster().engineStatus().canDemote();
+            VoterPlanner.Step next = new VoterPlanner(current, members, status.id(), canDemote).next();
             if (next != null) {
                 take(next, status);
             }

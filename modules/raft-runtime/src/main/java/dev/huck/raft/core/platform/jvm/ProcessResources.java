@@ -109,7 +109,7 @@ public record ProcessResources(
      *
      * @param own the statistics specific to the engine
      */
-    public Map<String, String> commonStats(NodeStatus status, Map<String, String> own) {
+    public Map<String, String> stats(NodeStatus status, Map<String, String> own) {
         Map<String, String> stats = new TreeMap<>(own);
         stats.put("applied_index", Long.toString(status.appliedIndex()));
         stats.put("commit_index", Long.toString(status.commitIndex()));
@@ -124,8 +124,12 @@ public record ProcessResources(
         return stats;
     }
 
-    /** Returns all counters, and the gauges that every engine has. */
-    public Map<String, Long> commonMetrics(NodeStatus status) {
+    /**
+     * Returns all counters and gauges.
+     *
+     * @param own the gauges specific to the engine
+     */
+    public Map<String, Long> metrics(NodeStatus status, Map<String, Long> own) {
         Map<String, Long> all = metrics.all();
         all.putAll(metrics.gauges());
         all.put("term", status.term());
@@ -139,6 +143,7 @@ public record ProcessResources(
             all.put("disk_used_bytes", now.used());
             all.put("disk_free_bytes", now.free());
         });
+        all.putAll(own);
         return all;
     }
 

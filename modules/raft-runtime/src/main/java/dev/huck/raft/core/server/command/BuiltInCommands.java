@@ -147,10 +147,10 @@ public final class BuiltInCommands implements BuiltInCommandTable {
         new RedisClusterCommands(topology, clients, isStandalone).declare(table);
         new SentinelCommands(topology, options).declare(table);
         table.group("raft", "@raft");
-        new FinnClusterCommands(cluster).declare(table);
+        new FinnClusterCommands(host, cluster).declare(table);
         new RaftSubcommands(cluster).declare(table);
         ReadinessCheck.declare(cluster, table);
-        new UhahaClusterCommands(cluster).declare(table);
+        new UhahaClusterCommands(host, cluster).declare(table);
         saving.declare(table);
         GroupBackupCommand.declare(backups, table);
         table.group("server");

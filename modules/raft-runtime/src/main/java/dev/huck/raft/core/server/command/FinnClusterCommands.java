@@ -9,6 +9,7 @@ import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.server.connection.GroupChannel;
 import java.util.List;
 import java.util.Map;
@@ -21,9 +22,11 @@ import java.util.function.Function;
  * replies.
  */
 final class FinnClusterCommands {
+    private final ProcessResources host;
     private final ClusterAdmin cluster;
 
-    FinnClusterCommands(ClusterAdmin cluster) {
+    FinnClusterCommands(ProcessResources host, ClusterAdmin cluster) {
+        this.host = host;
         this.cluster = cluster;
     }
 
@@ -59,7 +62,8 @@ final class FinnClusterCommands {
                         reply.text(Member.roleName(cluster.status().role()))));
         table.add(
                 fastSpec("raftstats").help("Returns statistics about the log."),
-                BuiltInCommandHandler.answer((command, reply) -> reply.value(cluster.stats())));
+                BuiltInCommandHandler.answer((command, reply) -> reply.value(
+                        host.stats(cluster.status(), cluster.engineStatus().stats()))));
         table.add(
                 CommandSpec.of("raftpeers", Arity.arity(0))
                         .help("Asks the members of the cluster for their roles; waits at most a second."),

@@ -7,11 +7,11 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Redirect;
 import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.engine.EngineStatus;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.CallTally;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
-import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.memory.MemoryLogStoreProvider;
@@ -55,6 +55,7 @@ final class InfoCommand {
             "instantaneous_output_kbps",
             "raft_disk_space");
 
+    private final ProcessResources host;
     private final NodeEnvironment env;
     private final Options options;
     private final ClusterAdmin cluster;
@@ -62,7 +63,6 @@ final class InfoCommand {
     private final ClientCounters counters;
     private final SnapshotCommands snapshots;
     private final SnapshotStore snapshotStore;
-    private final ClientMemoryBudget budget;
     private final Supplier<String> maxClients;
     private final long started;
 
@@ -74,6 +74,7 @@ final class InfoCommand {
             SnapshotCommands snapshots,
             SnapshotStore snapshotStore,
             Supplier<String> maxClients) {
+        this.host = host;
         this.env = host.environment();
         this.options = host.options();
         this.cluster = cluster;
@@ -81,7 +82,6 @@ final class InfoCommand {
         this.counters = counters;
         this.snapshots = snapshots;
         this.snapshotStore = snapshotStore;
-        this.budget = host.budget();
         this.maxClients = maxClients;
         this.started = env.nanoTime();
     }
@@ -299,8 +299,8 @@ final class InfoCommand {
         line.accept("maxmemory", runtime.maxMemory());
         line.accept("maxmemory_human", human(runtime.maxMemory()));
         line.accept("maxmemory_policy", "noeviction");
-        line.accept("commands_under_way_bytes", budget.held());
-        line.accept("commands_under_way_limit", budget.limit());
+        line.accept("commands_under_way_bytes", host.budget().held());
+        line.accept("commands_under_way_limit", host.budget().limit());
     }
 
     private static String human(long bytes) {
@@ -366,9 +366,9 @@ final class InfoCommand {
         line.accept("raft_role", status.role().name().toLowerCase(Locale.ROOT));
         boolean voting = status.members().stream().anyMatch(m -> m.storeId() == status.storeId() && m.voter());
         line.accept("raft_is_voting", voting ? "yes" : "no");
-        Map<String, String> stats = cluster.stats();
-        line.accept("raft_recovering", stats.getOrDefault("recovering", "no"));
-        line.accept("raft_disk_space", stats.getOrDefault("disk_space", "ok"));
+        EngineStatus engine = cluster.engineStatus();
+        line.accept("raft_recovering", engine.recovering());
+        line.accept("raft_disk_space", host.space().state());
         String leaderId = status.members().stream()
                 .filter(m -> m.address().equals(status.leader().orElse("")))
                 .map(MemberInfo::id)
@@ -393,6 +393,6 @@ final class InfoCommand {
         line.accept("raft_last_applied_index", status.appliedIndex());
         line.accept("raft_snapshot_last_idx", status.snapshotIndex());
         line.accept("raft_log_entries", status.lastIndex() - status.snapshotIndex());
-        cluster.metrics().forEach((name, value) -> line.accept("raft_" + name, value));
+        host.metrics(status, engine.metrics()).forEach((name, value) -> line.accept("raft_" + name, value));
     }
 }

@@ -1,7 +1,10 @@
 package dev.huck.raft.core.server.command;
 
+import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.connection.SharedConnectionContext;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -28,8 +31,18 @@ final class PeerApplyBarrier {
         return passed;
     }
 
+    /** Returns the applied indexes of the other members that answer in time. */
+    private CompletionStage<List<Long>> appliedIndexesOfPeers() {
+        ClusterAdmin cluster = context.cluster();
+        if (cluster.status().configuration().protocol() < GroupDirectory.EXTENDED_PROTOCOL) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        return cluster.askPeers(ClusterAdmin.APPLIED_INDEX)
+                .thenApply(answers -> answers.stream().map(Long::valueOf).toList());
+    }
+
     private void poll(long index) {
-        context.cluster().appliedIndexesOfPeers().whenComplete((indexes, failure) -> {
+        appliedIndexesOfPeers().whenComplete((indexes, failure) -> {
             boolean isLagging = failure == null && indexes.stream().anyMatch(applied -> applied < index);
             if (isLagging && context.clock().getAsLong() - startedAt < TIMEOUT_NANOS) {
                 runner.schedule(RETRY_NANOS, () -> poll(index));

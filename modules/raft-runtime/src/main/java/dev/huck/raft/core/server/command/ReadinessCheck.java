@@ -12,6 +12,7 @@ import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.engine.EngineStatus;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.machine.StuckCommandDetector;
 import java.util.ArrayList;
@@ -98,46 +99,47 @@ public final class ReadinessCheck {
             return new Health(List.of(new Check("node", true, "runs"), new Check("machine", false, detail)));
         }
         NodeStatus status = cluster.status();
+        EngineStatus engine = cluster.engineStatus();
         boolean stopped = status.role() == Role.SHUTDOWN;
-        boolean runs = !stopped && !cluster.isStopping();
+        boolean runs = !stopped && !engine.isStopping();
         String snapshotFailure = runner.persistence().snapshots().lastFailure();
         return new Health(List.of(
                 new Check("node", runs, runs ? "runs" : stopped ? "has stopped" : "is stopping"),
-                checkCluster(cluster, status),
+                checkCluster(engine, status),
                 new Check(
                         Health.LEADER,
                         status.leader().isPresent(),
                         status.leader().orElse("none is known")),
-                checkLog(cluster),
-                checkMachine(cluster, status, runner),
-                checkThreads(cluster, runner),
+                checkLog(engine),
+                checkMachine(engine, status, runner),
+                checkThreads(engine, runner),
                 new Check(
                         Health.SNAPSHOTS,
                         snapshotFailure == null,
                         snapshotFailure == null ? "no failure" : "the last one failed: " + snapshotFailure)));
     }
 
-    private static Check checkCluster(ClusterAdmin cluster, NodeStatus status) {
-        String awaited = cluster.bootstrapStatus();
+    private static Check checkCluster(EngineStatus engine, NodeStatus status) {
+        String awaited = engine.bootstrapStatus();
         if (status.clusterId() == 0 || !awaited.isEmpty()) {
             return new Check("cluster", false, awaited.isEmpty() ? "has not joined one yet" : awaited);
         }
-        boolean hasCaughtUp = status.appliedIndex() >= cluster.catchUpIndex();
+        boolean hasCaughtUp = status.appliedIndex() >= engine.catchUpIndex();
         return new Check(
                 "cluster",
                 hasCaughtUp,
                 hasCaughtUp ? "is a member" : "has not caught up with a leader since its start");
     }
 
-    private static Check checkLog(ClusterAdmin cluster) {
-        if (isStuck(cluster.diskStalledNanos())) {
+    private static Check checkLog(EngineStatus engine) {
+        if (isStuck(engine.diskStalledNanos())) {
             return new Check("log", false, "the disk has finished no write" + FOR_TOO_LONG);
         }
-        boolean isComplete = cluster.stats().getOrDefault("recovering", "no").equals("no");
+        boolean isComplete = engine.recovering().equals("no");
         return new Check("log", isComplete, isComplete ? "complete" : "gets back what it may have lost");
     }
 
-    private static Check checkMachine(ClusterAdmin cluster, NodeStatus status, StateMachineRunner runner) {
+    private static Check checkMachine(EngineStatus engine, NodeStatus status, StateMachineRunner runner) {
         if (runner.persistence().isLoadingSnapshot()) {
             return new Check("machine", false, "is loading a snapshot");
         }
@@ -147,7 +149,7 @@ public final class ReadinessCheck {
         if (isStuck(runner.health().stalledNanos())) {
             return new Check("machine", false, "has answered nothing" + FOR_TOO_LONG);
         }
-        long behind = Math.max(status.commitIndex(), cluster.leaderCommitIndex()) - status.appliedIndex();
+        long behind = Math.max(status.commitIndex(), engine.leaderCommitIndex()) - status.appliedIndex();
         return new Check("machine", behind <= MAX_APPLY_LAG, behind + " entries behind");
     }
 
@@ -155,22 +157,23 @@ public final class ReadinessCheck {
      * Fails only if a restart helps. A slow command or a slow restore would run again after a restart, so a supervisor
      * that restarted the node would keep them from ever finishing.
      */
-    private static Check checkThreads(ClusterAdmin cluster, StateMachineRunner runner) {
+    private static Check checkThreads(EngineStatus engine, StateMachineRunner runner) {
         if (isStuck(runner.health().callbackStalledNanos())) {
             return new Check(Health.THREADS, false, "a listener or callback has blocked the machine" + FOR_TOO_LONG);
         }
-        boolean isBlocked = isStuck(cluster.eventLoopStalledNanos());
+        boolean isBlocked = isStuck(engine.eventLoopStalledNanos());
         return new Check(
                 Health.THREADS, !isBlocked, isBlocked ? "the event loop has been blocked" + FOR_TOO_LONG : "run");
     }
 
     /** Whether a thread or the disk has stalled, or the state machine is out of service. */
     public static boolean isFailing(ClusterAdmin cluster, StateMachineRunner runner) {
+        EngineStatus engine = cluster.engineStatus();
         return runner.outOfServiceError() != null
                 || (isStuck(runner.health().stalledNanos())
                         && !runner.persistence().isLoadingSnapshot())
-                || isStuck(cluster.diskStalledNanos())
-                || !checkThreads(cluster, runner).passed();
+                || isStuck(engine.diskStalledNanos())
+                || !checkThreads(engine, runner).passed();
     }
 
     private static boolean isStuck(long stalledNanos) {

@@ -11,12 +11,12 @@ import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.internal.Glob;
 import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.server.connection.GroupChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.BiFunction;
 
 /**
@@ -24,9 +24,11 @@ import java.util.function.BiFunction;
  * Uhaha.
  */
 final class UhahaClusterCommands {
+    private final ProcessResources host;
     private final ClusterAdmin cluster;
 
-    UhahaClusterCommands(ClusterAdmin cluster) {
+    UhahaClusterCommands(ProcessResources host, ClusterAdmin cluster) {
+        this.host = host;
         this.cluster = cluster;
     }
 
@@ -115,7 +117,7 @@ final class UhahaClusterCommands {
 
     private void info(GroupChannel client, Command command, Reply reply) {
         NodeStatus status = cluster.status();
-        Map<String, String> all = new TreeMap<>(cluster.stats());
+        Map<String, String> all = host.stats(status, cluster.engineStatus().stats());
         all.putAll(VersionCommands.info(client, status));
         all.put("id", status.id());
         all.put(

@@ -234,7 +234,7 @@ public final class ClientSession
     @Override
     public void replyAfterQuery(Command command, Function<Peers, CompletionStage<Consumer<Reply>>> query) {
         channels.answer(
-                channel -> channel.answerLater(() -> query.apply(context.cluster()::askPeerTransports), command),
+                channel -> channel.answerLater(() -> query.apply(context.cluster()::askPeers), command),
                 settings());
     }
 

@@ -55,7 +55,8 @@ final class BuiltInCommandsTest {
         "TIME, *2 $1700000000 $123456",
         "RAFTLEADER, $127.0.0.1:7481",
         "RaftState, $Leader",
-        "RAFTSTATS, *6 $applied_index $10 $num_peers $1 $term $3",
+        "RAFTSTATS, *18 $applied_index $10 $commit_index $11 $disk_space $ok $fsm_pending $1 $last_log_index $12"
+                + " $last_snapshot_index $5 $num_peers $1 $state $Leader $term $3",
         "RAFTPEERS, *4 $127.0.0.1:7481 $Leader $127.0.0.1:7482 $Follower",
     })
     void builtInCommandReturnsTheExpectedReply(String command, String reply) {
