@@ -4,15 +4,15 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadOptions;
+import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
-import dev.huck.raft.core.engine.reply.ReplyCodec;
+import dev.huck.raft.core.engine.reply.RecordedOutput;
 import dev.huck.raft.core.group.connection.ClientDescription;
 import dev.huck.raft.core.group.connection.LocalGroupConnection;
 import dev.huck.raft.core.group.routing.ClientOutput;
 import dev.huck.raft.core.group.routing.CommandGate;
 import dev.huck.raft.core.group.routing.GroupLocator;
 import dev.huck.raft.core.group.routing.GroupRoute;
-import dev.huck.raft.core.group.routing.ReplyMerger;
 import dev.huck.raft.core.group.routing.RouteContext;
 import dev.huck.raft.core.group.routing.RoutedCommand;
 import dev.huck.raft.core.group.shard.ShardRouter;
@@ -23,7 +23,7 @@ import dev.huck.raft.core.server.connection.ClientChannels;
 import dev.huck.raft.core.server.connection.ClientSession;
 import dev.huck.raft.core.server.connection.ConnectionSettings;
 import dev.huck.raft.core.server.connection.GroupChannel;
-import dev.huck.raft.core.server.connection.SwitchableConnection;
+import dev.huck.raft.core.server.connection.SingleReplyConnection;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -47,7 +47,6 @@ final class ConnectionRouter implements ClientChannels {
     private final ClientOutput output;
     private final RouteContext context;
     private final GroupRoute homeRoute;
-    private final LocalGroupConnection home;
 
     /** The routes to other groups that may still have unanswered commands. */
     private final List<GroupRoute> routes = new ArrayList<>();
@@ -69,24 +68,22 @@ final class ConnectionRouter implements ClientChannels {
      * @param group the group that the client has selected without a command
      */
     ConnectionRouter(ClientSession session, GroupLocator locator, String group) {
-        SwitchableConnection connection = session.connection();
         GroupChannel channel = session.home();
+        ClientConnection client = channel.client();
         this.session = session;
-        this.output = new ClientOutput(connection, channel.context().budget());
+        this.output = new ClientOutput(channel, locator.replyTimer());
         this.context = new RouteContext(
                 output,
                 locator,
-                new ClientDescription(connection.remote(), session.isTrusted(), connection.isSingleReply()),
+                new ClientDescription(client.remote(), session.isTrusted(), SingleReplyConnection.includes(client)),
                 channel);
         this.homeRoute = new GroupRoute(context, Groups.DEFAULT, 0);
         this.selected = homeRoute;
         this.gate = new CommandGate(output.lock);
         gate.close();
         this.shardRoutes = new ShardRoutes(context, homeRoute, gate);
-        this.home = homeRoute.connectHome(
-                channel, recording -> channel.reply(sink -> connection.switchAfterFlush(recording, gate::open)));
         this.shards = new ShardRouter(shardRoutes);
-        output.touch(home);
+        output.lock.run(() -> homeRoute.connectHome(gate::open));
         if (!group.equals(Groups.DEFAULT)) {
             inOrder(() -> use(GroupRoute.toName(context, group)));
         }
@@ -123,18 +120,15 @@ final class ConnectionRouter implements ClientChannels {
         if (output.isEnding()) {
             return null;
         }
-        ReplyMerger.Slot reserved = command == null ? output.merger.reserve(0) : output.reserve(command);
-        ReplyMerger.Slot slot = reserved == null ? output.merger.reserve(0) : reserved;
-        output.backpressure.begin(1);
-        RoutedCommand request = new RoutedCommand(
-                command, null, true, operation, options, settings, slot, output.batchTime(context), slot);
-        if (reserved == null) {
-            request.fail(BUSY);
-            if (session.isInTransaction()) {
-                output.disconnect(); // The transaction would run without this command.
-            }
+        RoutedCommand request = new RoutedCommand(command, operation, options, settings, output.batchTime(context));
+        if (output.add(request)) {
+            return request;
         }
-        return reserved == null ? null : request;
+        request.fail(BUSY);
+        if (session.isInTransaction()) {
+            output.disconnect(); // The transaction would run without this command.
+        }
+        return null;
     }
 
     private void route(RoutedCommand request, Command command, boolean isQueued) {
@@ -180,8 +174,8 @@ final class ConnectionRouter implements ClientChannels {
         }
         gate.close();
         homeRoute.add(request.answering(reply -> {
-            request.onAnswer().accept(reply);
-            if (ReplyCodec.errorOf(reply.output().bytes()) == null) {
+            request.answer(reply);
+            if (reply.errorMessage() == null) {
                 GroupRecord found = context.locator().directory().group(group);
                 use(new GroupRoute(context, group, found == null ? GroupRoute.UNRESOLVED : found.id()));
             }
@@ -221,13 +215,8 @@ final class ConnectionRouter implements ClientChannels {
     /** The reply still passes the default group's channel, which may delay it after a wrong password. */
     @Override
     public void reply(Consumer<ReplySink> respond, ConnectionSettings settings) {
-        answer(
-                channel -> {},
-                settings,
-                request -> request.answering(empty -> {
-                    output.consume(empty);
-                    request.onAnswer().accept(ReplyMerger.Item.of(client -> respond.accept(client.replies())));
-                }));
+        RecordedOutput reply = RecordedOutput.EMPTY.writtenBy(client -> respond.accept(client.replies()));
+        answer(channel -> {}, settings, request -> request.answering(empty -> request.answer(reply)));
     }
 
     private void answer(
@@ -248,9 +237,8 @@ final class ConnectionRouter implements ClientChannels {
             if (request != null) {
                 gate.run(() -> {
                     observer.onGroup(selected.name());
-                    request.onAnswer()
-                            .accept(ReplyMerger.Item.of(
-                                    client -> observer.onReply(client.replies().lastError())));
+                    request.answer(RecordedOutput.EMPTY.writtenBy(
+                            client -> observer.onReply(client.replies().lastError())));
                 });
             }
         });
@@ -260,7 +248,7 @@ final class ConnectionRouter implements ClientChannels {
     public void pause(long nanos) {
         output.lock.run(() -> {
             context.home().pause(nanos);
-            output.touch(home);
+            homeRoute.flushLater();
         });
     }
 

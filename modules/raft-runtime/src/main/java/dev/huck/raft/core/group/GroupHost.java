@@ -19,6 +19,7 @@ import dev.huck.raft.core.group.env.GroupFrames;
 import dev.huck.raft.core.group.health.GroupEventLog;
 import dev.huck.raft.core.group.health.HealthPoller;
 import dev.huck.raft.core.group.placement.NodeRegistration;
+import dev.huck.raft.core.group.routing.CoarseTimer;
 import dev.huck.raft.core.group.routing.GroupLocator;
 import dev.huck.raft.core.group.shard.ShardSetup;
 import dev.huck.raft.core.model.group.ClusterPorts;
@@ -48,6 +49,7 @@ import org.jspecify.annotations.Nullable;
 public final class GroupHost implements GroupContext, RouterFactory, GroupLocator {
     private final Groups groups = new ClusterGroups(this);
     private final AtomicLong version = new AtomicLong();
+    private final CoarseTimer replyTimer = new CoarseTimer(this::schedule);
     private final GroupEventLog events = new GroupEventLog();
     private final MovedReplicas movedReplicas = new MovedReplicas();
     private volatile @Nullable GroupNode node;
@@ -448,5 +450,10 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
         if (running != null) {
             running.thread.schedule(delayNanos, task);
         }
+    }
+
+    @Override
+    public CoarseTimer replyTimer() {
+        return replyTimer;
     }
 }

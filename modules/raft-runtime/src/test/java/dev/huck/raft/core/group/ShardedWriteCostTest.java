@@ -11,10 +11,13 @@ import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Sharding;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.internal.HashSlot;
 import dev.huck.raft.core.group.connection.GroupEndpoint;
 import dev.huck.raft.core.group.connection.ReplicaEndpoint;
+import dev.huck.raft.core.group.routing.CoarseTimer;
 import dev.huck.raft.core.group.routing.GroupLocator;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
@@ -33,12 +36,15 @@ import dev.huck.raft.core.testing.TestConnection;
 import java.io.DataInput;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,19 +55,34 @@ class ShardedWriteCostTest {
 
     private final ClientMemoryBudget budget = new ClientMemoryBudget(256 << 20);
     private final TestConnection connection = new TestConnection(false);
+    private final List<Runnable> timers = new ArrayList<>();
     private CommandProcessingFixture home;
+    /** The shard of the key {@code mine}. */
     private CommandProcessingFixture shard;
+    /** The shard of the key {@code theirs}. */
+    private CommandProcessingFixture otherShard;
+
     private ClientSession session;
     private int lookups;
 
     @BeforeEach
     void connect() throws IOException {
-        home = start("+set ~mine");
+        home = start("+set +bset ~mine ~theirs");
         // On a real node the groups share their users. Here any check in the shard refuses the command, and so is seen.
         shard = start("-@all");
-        GroupEndpoint endpoint = new ReplicaEndpoint(counting(shard.context, GroupContext.NONE), shard.machines);
-        session = new ClientSession(connection, counting(home.context, new OneShard(endpoint)), home.machines);
+        otherShard = start("-@all");
+        Map<Integer, GroupEndpoint> replicas = Map.of(shardOf("mine"), open(shard), shardOf("theirs"), open(otherShard));
+        TwoShards node = new TwoShards(replicas, new CoarseTimer((delay, task) -> timers.add(task)));
+        session = new ClientSession(connection, counting(home.context, node), home.machines);
         assertNull(session.login("app", "letmein".getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private static int shardOf(String key) {
+        return HashSlot.shardOf(HashSlot.of(key.getBytes(StandardCharsets.UTF_8)), 2);
+    }
+
+    private GroupEndpoint open(CommandProcessingFixture group) {
+        return new ReplicaEndpoint(counting(group.context, GroupContext.NONE), group.machines);
     }
 
     private static CommandProcessingFixture start(String rights) throws IOException {
@@ -88,6 +109,15 @@ class ShardedWriteCostTest {
 
     private void set(String key) {
         session.submit(Command.of("set", key, new byte[VALUE_BYTES]));
+        session.flush();
+        home.manualThread.run();
+    }
+
+    /** Sends commands in one batch. */
+    private void send(String... commands) {
+        for (String command : commands) {
+            session.submit(CommandProcessingFixture.command(command));
+        }
         session.flush();
         home.manualThread.run();
     }
@@ -126,6 +156,63 @@ class ShardedWriteCostTest {
         assertEquals(1, Math.round((double) budget.held() / VALUE_BYTES), budget.held() + " bytes");
         assertEquals("+OK", reply());
         assertEquals(0, budget.held());
+    }
+
+    @Test
+    void batchForTwoShardsIsAnsweredWithOneFlush() {
+        send("set mine 1", "set theirs 2", "set mine 3");
+        int flushes = connection.flushes;
+        assertEquals("", reply());
+        commit(otherShard);
+        assertEquals("+OK +OK +OK", connection.received());
+        assertEquals(flushes + 1, connection.flushes);
+    }
+
+    @Test
+    void replyWaitsTwoPeriodsAtMostForAShardThatIsDown() {
+        for (int round = 0; round < 2; round++) {
+            send("set mine 1", "set theirs 2");
+            assertEquals("", reply());
+            timers.remove(0).run();
+            timers.remove(0).run();
+            assertEquals("+OK", connection.received());
+            assertEquals(List.of(), timers);
+            commit(otherShard);
+            assertEquals("+OK", connection.received());
+        }
+    }
+
+    @Test
+    void replyDoesNotWaitForABlockingCommand() {
+        send("set mine 1", "bset theirs 2");
+        assertEquals("+OK", reply());
+    }
+
+    @Test
+    void replyDoesNotWaitForALaterBatch() {
+        send("set mine 1");
+        send("set theirs 2");
+        assertEquals("+OK", reply());
+    }
+
+    @Test
+    void waitingReplyIsSentBeforeTheClientIsDisconnected() {
+        send("set mine 1", "set theirs 2");
+        assertEquals("", reply());
+        session.home().replies().abort();
+        assertEquals("+OK", connection.received());
+        assertTrue(connection.closed);
+    }
+
+    @Test
+    void routerSendsNothingUntilTheDefaultGroupHasSentItsEarlierReplies() {
+        CompletableFuture<Consumer<Reply>> earlier = new CompletableFuture<>();
+        session.home().answerLater(() -> earlier, Command.of("earlier"));
+        send("set mine 1");
+        assertEquals("", reply());
+        earlier.complete(reply -> reply.simple("EARLIER"));
+        home.manualThread.run();
+        assertEquals("+EARLIER +OK", reply());
     }
 
     /** Returns a copy of a group's context that counts lookups, and uses the node's budget. */
@@ -182,8 +269,9 @@ class ShardedWriteCostTest {
         }
     }
 
-    /** A node with one shard, which is ready. */
-    private record OneShard(GroupEndpoint replica) implements GroupContext, RouterFactory, GroupLocator {
+    /** A node with two shards, which are ready. */
+    private record TwoShards(Map<Integer, GroupEndpoint> replicas, CoarseTimer replyTimer)
+            implements GroupContext, RouterFactory, GroupLocator {
         @Override
         public boolean isSharded() {
             return true;
@@ -196,18 +284,21 @@ class ShardedWriteCostTest {
 
         @Override
         public GroupDirectory directory() {
-            GroupRecord group = new GroupRecord(
-                    1,
-                    ShardTable.groupOf(0),
-                    "default",
-                    1,
-                    true,
-                    new GroupRecord.Placement(List.of("one"), false, 1),
-                    new GroupRecord.Leadership("one", 1, "one"),
-                    List.of());
-            ShardTable shards = new ShardTable(1, List.of(1L), 1, new TreeMap<>());
-            return new GroupDirectory(
-                    2, new TreeMap<>(Map.of(group.name(), group)), new TreeSet<>(), false, 0, shards, new TreeMap<>());
+            TreeMap<String, GroupRecord> groups = new TreeMap<>();
+            for (int shard = 0; shard < 2; shard++) {
+                GroupRecord group = new GroupRecord(
+                        shard + 1,
+                        ShardTable.groupOf(shard),
+                        "default",
+                        1,
+                        true,
+                        new GroupRecord.Placement(List.of("one"), false, 1),
+                        new GroupRecord.Leadership("one", 1, "one"),
+                        List.of());
+                groups.put(group.name(), group);
+            }
+            ShardTable shards = new ShardTable(2, List.of(1L, 2L), 1, new TreeMap<>());
+            return new GroupDirectory(3, groups, new TreeSet<>(), false, 0, shards, new TreeMap<>());
         }
 
         @Override
@@ -217,7 +308,7 @@ class ShardedWriteCostTest {
 
         @Override
         public int shardCount() {
-            return 1;
+            return 2;
         }
 
         @Override
@@ -227,7 +318,7 @@ class ShardedWriteCostTest {
 
         @Override
         public GroupEndpoint endpoint(GroupRecord group, Set<GroupEndpoint> refused) {
-            return replica;
+            return replicas.get((int) group.id() - 1);
         }
 
         @Override
@@ -265,6 +356,8 @@ class ShardedWriteCostTest {
     private static final class SetMachine implements Machine, Sharding {
         private final CommandTable commands = CommandTable.builder()
                 .write("set", Arity.arity(2), (context, command, reply) -> reply.ok(), spec -> spec.keys(1, 1, 1))
+                .write("bset", Arity.arity(2), (context, command, reply) -> reply.ok(), spec -> spec.keys(1, 1, 1)
+                        .flags("blocking"))
                 .build();
 
         @Override

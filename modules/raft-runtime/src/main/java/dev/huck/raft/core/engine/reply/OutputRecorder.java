@@ -1,6 +1,7 @@
 package dev.huck.raft.core.engine.reply;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +54,7 @@ public final class OutputRecorder extends ReplyCodec {
     public void endCommand(long number) {
         collect(RecordedOutput.Type.REPLY);
         if (answers < number) {
-            append(RecordedOutput.empty(RecordedOutput.Type.REPLY));
+            append(RecordedOutput.EMPTY);
         }
     }
 
@@ -68,7 +69,8 @@ public final class OutputRecorder extends ReplyCodec {
 
     private void collect(RecordedOutput.Type type) {
         for (byte[] bytes : take()) {
-            append(new RecordedOutput(type, bytes));
+            boolean isOk = type == RecordedOutput.Type.REPLY && Arrays.equals(bytes, OK);
+            append(isOk ? RecordedOutput.OK : new RecordedOutput(type, bytes));
         }
     }
 

@@ -1,7 +1,10 @@
 package dev.huck.raft.core.engine.reply;
 
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.spi.ClientConnection;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,9 +12,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param bytes in the format of {@link ReplyCodec}; empty for a command without a reply
  * @param whenSent the task of {@link Type#DELIVERY_CHECK}; otherwise it does nothing
+ * @param writer writes the output in the place of the bytes, on the client's own node; otherwise null
  */
-public record RecordedOutput(Type type, byte[] bytes, Runnable whenSent) {
+public record RecordedOutput(Type type, byte[] bytes, Runnable whenSent, @Nullable Consumer<ClientConnection> writer) {
     private static final byte[] NO_BYTES = {};
+
+    /** The answer to a command without a reply. */
+    public static final RecordedOutput EMPTY = empty(Type.REPLY);
+
+    /** The reply to most writes, which all commands share. */
+    static final RecordedOutput OK = new RecordedOutput(Type.REPLY, ReplyCodec.OK);
 
     /** The memory of an output beside its bytes. */
     private static final int OVERHEAD_BYTES = 48;
@@ -31,7 +41,7 @@ public record RecordedOutput(Type type, byte[] bytes, Runnable whenSent) {
     }
 
     public RecordedOutput(Type type, byte[] bytes) {
-        this(type, bytes, () -> {});
+        this(type, bytes, () -> {}, null);
     }
 
     public static RecordedOutput empty(Type type) {
@@ -43,7 +53,7 @@ public record RecordedOutput(Type type, byte[] bytes, Runnable whenSent) {
     }
 
     public static RecordedOutput deliveryCheck(Runnable task) {
-        return new RecordedOutput(Type.DELIVERY_CHECK, NO_BYTES, task);
+        return new RecordedOutput(Type.DELIVERY_CHECK, NO_BYTES, task, null);
     }
 
     /** Returns the message that invalidates keys, or all keys for null. */
@@ -51,6 +61,30 @@ public record RecordedOutput(Type type, byte[] bytes, Runnable whenSent) {
         ReplyCodec codec = new ReplyCodec();
         codec.value(keys);
         return new RecordedOutput(Type.INVALIDATION, codec.take().get(0));
+    }
+
+    /** Returns a copy that the given function writes. */
+    public RecordedOutput writtenBy(Consumer<ClientConnection> function) {
+        return new RecordedOutput(type, bytes, whenSent, function);
+    }
+
+    /** Writes this output in the client's protocol. A takeover and an invalidation need a {@link #writer}. */
+    public void writeTo(ClientConnection client) {
+        if (writer != null) {
+            writer.accept(client);
+        } else if (type == Type.DELIVERY_CHECK) {
+            client.flush();
+            client.whenSent(whenSent);
+        } else if (Arrays.equals(bytes, ReplyCodec.OK)) {
+            client.replies().ok();
+        } else {
+            ReplyCodec.replay(bytes, client.replies());
+        }
+    }
+
+    /** Returns the message of an error reply; null for any other output. */
+    public @Nullable String errorMessage() {
+        return ReplyCodec.errorOf(bytes);
     }
 
     /** Whether this output answers a command. */

@@ -49,6 +49,9 @@ public sealed class ReplyCodec implements ReplySink permits OutputRecorder {
 
     private static final byte[] EMPTY = {};
 
+    /** The reply {@code OK}. All encoders return this one array for it, because nobody changes an encoded reply. */
+    static final byte[] OK = {SIMPLE, 0, 0, 0, 2, 'O', 'K'};
+
     private final boolean marksFailures;
     private final List<byte[]> complete = new ArrayList<>();
     private int completeBytes;
@@ -259,7 +262,10 @@ public sealed class ReplyCodec implements ReplySink permits OutputRecorder {
         if (replacementError == null && length < bytes.length) {
             resize(length, length);
         }
-        byte[] reply = replacementError == null ? bytes : encoded(replacementError);
+        addComplete(replacementError == null ? bytes : encoded(replacementError));
+    }
+
+    private void addComplete(byte[] reply) {
         isLastReplaced = replacementError != null;
         complete.add(reply);
         completeBytes += reply.length;
@@ -280,7 +286,11 @@ public sealed class ReplyCodec implements ReplySink permits OutputRecorder {
 
     @Override
     public void simple(String text) {
-        text(SIMPLE, text);
+        if (calls == 0 && guaranteedBytes >= OK.length && text.equals("OK")) {
+            addComplete(OK);
+        } else {
+            text(SIMPLE, text);
+        }
     }
 
     @Override

@@ -101,7 +101,7 @@ final class RelayMessageReader {
     List<RecordedOutput> outputs(Runnable whenSent) {
         List<RecordedOutput> outputs = new ArrayList<>();
         for (int left = in.getInt(); left > 0; left--) {
-            outputs.add(new RecordedOutput(OUTPUT_TYPES.get(in.get()), bytes(), whenSent));
+            outputs.add(new RecordedOutput(OUTPUT_TYPES.get(in.get()), bytes(), whenSent, null));
         }
         return outputs;
     }

@@ -2,22 +2,24 @@ package dev.huck.raft.core.group.routing;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.spi.ClientConnection;
+import dev.huck.raft.api.spi.ReplySink;
+import dev.huck.raft.core.engine.reply.RecordedOutput;
 import dev.huck.raft.core.group.connection.GroupConnection;
-import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
+import dev.huck.raft.core.group.routing.ReplyOrder.Slot;
 import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
 import dev.huck.raft.core.platform.logging.EngineLogger;
-import dev.huck.raft.core.server.connection.SwitchableConnection;
+import dev.huck.raft.core.server.connection.GroupChannel;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
-import java.util.Map;
-import java.util.Set;
+import dev.huck.raft.core.server.queue.ReplyQueue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Sends the output of all groups to one client, and applies backpressure in both directions. Guarded by its {@link RouterLock},
- * unless stated otherwise.
+ * Sends the output of all groups to one client, and applies backpressure in both directions. The thread that completes the
+ * replies to a batch of commands writes them all, with one flush. Guarded by its {@link RouterLock}, unless stated otherwise.
  */
 public final class ClientOutput {
     private static final Logger LOG = EngineLogger.of(ClientOutput.class);
@@ -26,24 +28,28 @@ public final class ClientOutput {
     private static final int COMMAND_OVERHEAD_BYTES = 256 + QueuedClientCommand.OVERHEAD;
 
     public final RouterLock lock = new RouterLock(this::afterEvents);
-    public final ReplyMerger merger = new ReplyMerger();
 
     /** Thread-safe. */
     public final ConnectionBackpressure backpressure;
 
+    final ReplyOrder order = new ReplyOrder();
+
     private final ClientConnection client;
-    private final long maxWaitingBytes;
+    private final CoarseTimer timer;
+    private final long maxMessageBytes;
 
     /** The connections that have unflushed commands. */
-    private final Set<GroupConnection> touched = new LinkedHashSet<>();
+    private final List<Source> unflushed = new ArrayList<>();
 
-    /** The bytes that were written while the client did not read, by the connection that must be told later. */
-    private final Map<GroupConnection, Long> unconsumed = new LinkedHashMap<>();
+    /** The connections whose output has been written, and that are told so once the client reads. */
+    private final List<Source> unconsumed = new ArrayList<>();
 
     /** The last command of the current batch, whose slot holds the memory of an array that several commands share. */
-    private @Nullable Command lastCommand;
+    private @Nullable RoutedCommand lastReserved;
 
-    private ReplyMerger.@Nullable Slot lastSlot;
+    /** The reply for which the timer was last set. */
+    private @Nullable Slot timed;
+
     /** When the current batch of the client's commands began; 0 before its first command. */
     private long batchTime;
 
@@ -51,29 +57,41 @@ public final class ClientOutput {
     private boolean isDisconnecting;
     private volatile boolean isClosed;
 
-    public ClientOutput(SwitchableConnection connection, ClientMemoryBudget budget) {
-        this.client = connection.client();
-        this.backpressure = new ConnectionBackpressure(budget, connection::setRouterReading);
-        this.maxWaitingBytes = budget.connectionLimit();
+    /** @param home the channel of the default group */
+    public ClientOutput(GroupChannel home, CoarseTimer timer) {
+        this.client = home.client();
+        this.timer = timer;
+        this.backpressure = home.replies().backpressure.newPartner();
+        this.maxMessageBytes = home.context().budget().connectionLimit();
     }
 
-    /** Reserves a command's memory, for all channels, and the place of its reply. Returns null if the budget is used up. */
-    public ReplyMerger.@Nullable Slot reserve(Command command) {
+    /**
+     * Gives a request the next place in the order, and reserves its command's memory for all channels.
+     *
+     * @return false if the budget is used up; the request has its place nevertheless
+     */
+    public boolean add(RoutedCommand request) {
+        order.add(request);
+        backpressure.begin(1);
+        Command command = request.command();
+        if (command == null) {
+            return true;
+        }
+        RoutedCommand last = lastReserved;
         long bytes = COMMAND_OVERHEAD_BYTES + command.heldBytes();
-        long array = command.heldBytes() - command.ownBytes();
-        ReplyMerger.Slot sharing =
-                lastCommand != null && lastCommand.sharesArrayWith(command) && lastSlot != null && !lastSlot.isTaken()
-                        ? lastSlot
-                        : null;
-        if (!backpressure.tryReserve(sharing == null ? bytes : bytes - array)) {
-            return null;
+        boolean sharesArray = last != null
+                && !last.isTaken()
+                && Objects.requireNonNull(last.command()).sharesArrayWith(command);
+        long sharedBytes = sharesArray ? command.heldBytes() - command.ownBytes() : 0;
+        if (!backpressure.tryReserve(bytes - sharedBytes)) {
+            return false;
         }
-        if (sharing != null) {
-            sharing.release(array);
+        if (last != null && sharesArray) {
+            last.addReservedBytes(-sharedBytes);
         }
-        lastCommand = command;
-        lastSlot = merger.reserve(bytes);
-        return lastSlot;
+        request.addReservedBytes(bytes);
+        lastReserved = request;
+        return true;
     }
 
     /** Returns when the current batch of the client's commands began. */
@@ -87,15 +105,10 @@ public final class ClientOutput {
     /** Passes the batch on. Connection's thread only, without the lock. */
     public void endBatch() {
         lock.post(() -> {
+            order.endBatch();
             batchTime = 0;
-            lastCommand = null;
-            lastSlot = null;
+            lastReserved = null;
         });
-    }
-
-    /** Flushes a connection at the end of the current batch. */
-    public void touch(GroupConnection connection) {
-        touched.add(connection);
     }
 
     /** Closes the client's connection after the replies that are ready. */
@@ -124,22 +137,38 @@ public final class ClientOutput {
     }
 
     private @Nullable Runnable afterEvents() {
-        touched.forEach(GroupConnection::flush);
-        touched.clear();
+        unflushed.forEach(Source::flush);
+        unflushed.clear();
         if (isWriting) {
             return null;
         }
         if (!unconsumed.isEmpty() && client.isWritable()) {
-            unconsumed.forEach(GroupConnection::consumed);
+            unconsumed.forEach(Source::reportConsumed);
             unconsumed.clear();
         }
-        ReplyMerger.Batch batch = merger.take();
-        isDisconnecting |= merger.waitingBytes() > maxWaitingBytes;
-        if (batch == null) {
+        if (!isEnding() && waitsForRestOfBatch()) {
+            return null;
+        }
+        List<Slot> ready = order.take();
+        isDisconnecting |= order.messageBytes() > maxMessageBytes;
+        if (ready.isEmpty()) {
             return isDisconnecting && !isClosed ? this::close : null;
         }
         isWriting = true;
-        return () -> write(batch);
+        return () -> write(ready);
+    }
+
+    /**
+     * A write to a socket costs more than many commands, so a batch is not answered piece by piece as each shard answers. The
+     * timer ends the wait for a shard that is slow or down.
+     */
+    private boolean waitsForRestOfBatch() {
+        Slot oldest = order.messageBytes() > maxMessageBytes ? null : order.awaitingRestOfBatch();
+        if (oldest != null && !oldest.equals(timed)) {
+            timed = oldest;
+            timer.schedule(() -> lock.post(oldest::markDue));
+        }
+        return oldest != null;
     }
 
     private void close() {
@@ -148,31 +177,82 @@ public final class ClientOutput {
     }
 
     /** Runs without the lock. */
-    private void write(ReplyMerger.Batch batch) {
+    private void write(List<Slot> ready) {
         try {
             if (!isClosed) {
-                batch.writeTo(client);
+                send(ready);
             }
         } catch (RuntimeException | OutOfMemoryError e) {
             LOG.warn("can't send replies to {}; closing its connection", client.remote(), e);
             close();
         }
-        backpressure.end(batch.commands(), batch.reservedBytes());
-        lock.postFromTask(() -> written(batch));
+        int commands = 0;
+        long bytes = 0;
+        for (Slot slot : ready) {
+            commands += slot.isMessage() ? 0 : 1;
+            bytes += slot.reservedBytes();
+        }
+        backpressure.end(commands, bytes);
+        lock.postFromTask(() -> written(ready));
     }
 
-    private void written(ReplyMerger.Batch batch) {
+    private void send(List<Slot> ready) {
+        ReplySink sink = client.replies();
+        for (Slot slot : ready) {
+            Objects.requireNonNull(slot.output()).writeTo(client);
+            if (sink.mark() > ReplyQueue.FLUSH_THRESHOLD_BYTES) {
+                client.flush();
+            }
+        }
+        client.flush();
+    }
+
+    private void written(List<Slot> slots) {
         isWriting = false;
-        for (ReplyMerger.Item item : batch.items()) {
-            consume(item);
+        for (Slot slot : slots) {
+            Source source = slot.source();
+            if (source != null) {
+                source.consume(Objects.requireNonNull(slot.output()));
+            }
+            slot.clear();
         }
     }
 
-    /** Lets the item's group send further output, as soon as the client reads. */
-    public void consume(ReplyMerger.Item item) {
-        GroupConnection source = item.source();
-        if (source != null) {
-            unconsumed.merge(source, item.output().cost(), Long::sum);
+    /** A connection to a replica, which gets one flush for each batch of commands and one report for each batch of output. */
+    final class Source {
+        final GroupConnection connection;
+        private boolean hasUnflushedCommands;
+        private long consumedBytes;
+
+        Source(GroupConnection connection) {
+            this.connection = connection;
+        }
+
+        /** Flushes the connection at the end of the current batch. */
+        void flushLater() {
+            if (!hasUnflushedCommands) {
+                hasUnflushedCommands = true;
+                unflushed.add(this);
+            }
+        }
+
+        private void flush() {
+            hasUnflushedCommands = false;
+            connection.flush();
+        }
+
+        /** Lets the replica send further output in the place of this one, as soon as the client reads. */
+        void consume(RecordedOutput output) {
+            if (consumedBytes == 0) {
+                unconsumed.add(this);
+            }
+            consumedBytes += output.cost();
+        }
+
+        private void reportConsumed() {
+            long bytes = consumedBytes;
+            consumedBytes = 0;
+            connection.consumed(bytes);
         }
     }
 }

@@ -52,6 +52,9 @@ public interface GroupLocator {
     /** Runs a task after a delay. */
     void schedule(long delayNanos, Runnable task);
 
+    /** Returns the timer that limits how long a reply waits for the rest of its batch. */
+    CoarseTimer replyTimer();
+
     /** Whether a shard's leader has its replica since so recently that cluster clients may not know its port. */
     default boolean isLeaderNew(GroupRecord shard) {
         return false;

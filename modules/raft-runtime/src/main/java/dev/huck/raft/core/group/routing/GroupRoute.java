@@ -100,17 +100,28 @@ public final class GroupRoute {
         return name;
     }
 
-    /** Connects this route permanently to the default group's channel, and returns that connection. */
-    public LocalGroupConnection connectHome(GroupChannel channel, Consumer<RecordingConnection> switcher) {
+    /**
+     * Connects this route permanently to the default group's channel.
+     *
+     * @param then runs when that channel has sent the replies to its earlier commands
+     */
+    public void connectHome(Runnable then) {
+        GroupChannel channel = context.home();
         Link home = new Link(null);
         RecordingConnection recording = new RecordingConnection(
                 context.client(), home, channel.context().budget().replies());
-        LocalGroupConnection connection = new LocalGroupConnection(channel, recording, closed -> {});
-        home.connection = connection;
+        home.attach(new LocalGroupConnection(channel, recording, closed -> {}));
         link = home;
         prototype = channel.machine();
-        switcher.accept(recording);
-        return connection;
+        channel.redirectReplies(recording, then);
+        flushLater();
+    }
+
+    /** Flushes the connection to the replica at the end of the current batch. */
+    public void flushLater() {
+        if (link != null) {
+            link.source().flushLater();
+        }
     }
 
     /** Returns a state machine of the group's kind, for its command table; null if the kind is unknown. */
@@ -251,7 +262,7 @@ public final class GroupRoute {
             return null;
         }
         Link opened = new Link(best);
-        opened.connection = best.open(id, context.clientOfShard(shard), seenIndex, opened);
+        opened.attach(best.open(id, context.clientOfShard(shard), seenIndex, opened));
         seenVersion = version;
         link = opened;
         return opened;
@@ -370,7 +381,7 @@ public final class GroupRoute {
                 // No replica remembers which keys the client has cached.
                 last.push(RecordedOutput.invalidation(null), null);
                 if (!isClosing && last.resubscription != null) {
-                    held.add(last.resubscription.sentAt(context.now()));
+                    held.add(last.resubscription.waitingSince(context.now()));
                     retryLater();
                 }
             }
@@ -411,7 +422,7 @@ public final class GroupRoute {
         private final @Nullable GroupEndpoint endpoint;
 
         private final ArrayDeque<RoutedCommand> sent = new ArrayDeque<>();
-        private @Nullable GroupConnection connection;
+        private ClientOutput.@Nullable Source source;
         private @Nullable TrackingOptions tracking;
 
         /** Writes invalidations, also those that arrive after tracking was turned off. */
@@ -420,7 +431,7 @@ public final class GroupRoute {
         /** Turns tracking on at the next replica, for a client that listens to prefixes and may send no command. */
         private @Nullable RoutedCommand resubscription;
 
-        private ReplyMerger.@Nullable Slot lastAnswered;
+        private ReplyOrder.@Nullable Slot lastAnswered;
 
         /** When the oldest unanswered command became the oldest, if it is a blocking command. */
         private long blockedSince;
@@ -432,8 +443,16 @@ public final class GroupRoute {
             this.endpoint = endpoint;
         }
 
+        void attach(GroupConnection connection) {
+            source = output.new Source(connection);
+        }
+
+        ClientOutput.Source source() {
+            return Objects.requireNonNull(source);
+        }
+
         GroupConnection connection() {
-            return Objects.requireNonNull(connection);
+            return source().connection;
         }
 
         void send(RoutedCommand request) {
@@ -457,7 +476,7 @@ public final class GroupRoute {
             if (sent.size() == 1) {
                 onOldestChanged();
             }
-            output.touch(to);
+            source().flushLater();
         }
 
         @SuppressWarnings("ReferenceEquality") // each change of the options creates a new instance
@@ -487,7 +506,7 @@ public final class GroupRoute {
                         answer(each);
                         hasAnswer = true;
                     } else {
-                        push(each, connection);
+                        push(each, source);
                     }
                 }
                 if (hasAnswer) {
@@ -503,13 +522,7 @@ public final class GroupRoute {
                 output.disconnect(); // Further replies would not match the client's commands.
                 return;
             }
-            ReplyMerger.Item item = itemOf(reply);
-            if (request.command() == null && request.slot() == null) {
-                output.consume(item);
-            } else if (isRetiring
-                    && sent.isEmpty()
-                    && ReplyCodec.errorOf(reply.bytes()) != null
-                    && ReplyCodec.isError(reply.bytes(), "UNBLOCKED")) {
+            if (isRetiring && sent.isEmpty() && request.slot() != null && hasCode(reply, "UNBLOCKED")) {
                 if (hasFlag(request, "no_resend")) {
                     request.fail("UNKNOWN the replica of the group '" + name
                             + "' has moved while the command waited; the command may take effect");
@@ -517,24 +530,31 @@ public final class GroupRoute {
                     held.addFirst(afterWaiting(request));
                 }
                 return;
-            } else {
-                lastAnswered = request.slot() == null ? lastAnswered : request.slot();
             }
-            request.onAnswer()
-                    .accept(
-                            reply.type() == RecordedOutput.Type.TAKEOVER
-                                    ? context.takeover(name, prototype(), request)
-                                    : item);
+            lastAnswered = request.slot() == null ? lastAnswered : request.slot();
+            if (reply.type() == RecordedOutput.Type.TAKEOVER) {
+                request.answer(reply.writtenBy(context.takeover(name, prototype(), request)));
+            } else if (endpoint != null && hasCode(reply, "CLUSTERDOWN")) {
+                // A client of shards can't know which group it has reached.
+                source().consume(reply);
+                request.fail(reply.errorMessage() + " (group '" + name + "')");
+            } else {
+                request.answer(reply, source);
+            }
         }
 
-        /** Returns the oldest unanswered command as it must be sent to the next replica. */
+        private static boolean hasCode(RecordedOutput reply, String code) {
+            return reply.errorMessage() != null && ReplyCodec.isError(reply.bytes(), code);
+        }
+
+        /** Prepares the oldest unanswered command for the next replica, and returns it. */
         private RoutedCommand afterWaiting(RoutedCommand request) {
             long now = context.now();
             Command command = request.command();
-            return command == null || !mayBeBlocked
-                    ? request.sentAt(now)
-                    : request.replacedBy(ShardingHooks.afterWaiting(prototype(), command, now - blockedSince))
-                            .sentAt(now);
+            if (command != null && mayBeBlocked) {
+                request.replaceCommand(ShardingHooks.afterWaiting(prototype(), command, now - blockedSince));
+            }
+            return request.waitingSince(now);
         }
 
         private void onOldestChanged() {
@@ -542,37 +562,18 @@ public final class GroupRoute {
             blockedSince = mayBeBlocked ? context.now() : 0;
         }
 
-        /** Adds the group's name to an outage, because a client of shards can't know which group it has reached. */
-        private ReplyMerger.Item itemOf(RecordedOutput reply) {
-            String error = endpoint == null ? null : ReplyCodec.errorOf(reply.bytes());
-            if (error == null || !ReplyCodec.isError(reply.bytes(), "CLUSTERDOWN")) {
-                return new ReplyMerger.Item(reply, connection, null);
-            }
-            output.consume(new ReplyMerger.Item(reply, connection, null));
-            return new ReplyMerger.Item(RecordedOutput.error(error + " (group '" + name + "')"), null, null);
-        }
-
-        void push(RecordedOutput message, @Nullable GroupConnection source) {
+        void push(RecordedOutput received, ClientOutput.@Nullable Source from) {
             TrackingOptions.InvalidationWriter writer = invalidations;
-            ReplyMerger.Item item = new ReplyMerger.Item(
-                    message,
-                    source,
-                    switch (message.type()) {
-                        case INVALIDATION -> client -> writer.write(client.replies(), message.keys());
-                        case DELIVERY_CHECK ->
-                            client -> {
-                                client.flush();
-                                client.whenSent(message.whenSent());
-                            };
-                        default -> null;
-                    });
+            RecordedOutput message = received.type() == RecordedOutput.Type.INVALIDATION
+                    ? received.writtenBy(client -> writer.write(client.replies(), received.keys()))
+                    : received;
             RoutedCommand next = sent.peek();
             Command command = next == null ? null : next.command();
-            ReplyMerger.Slot slot = next == null ? null : next.slot();
+            ReplyOrder.Slot slot = next == null ? null : next.slot();
             if (command != null && slot != null && LocalGroupConnection.changesSubscriptions(command)) {
-                output.merger.addBefore(slot, item);
+                output.order.addBefore(slot, message, from);
             } else {
-                output.merger.addAfter(lastAnswered, item);
+                output.order.addAfter(lastAnswered, message, from);
             }
         }
 
@@ -614,7 +615,8 @@ public final class GroupRoute {
                     failSent();
                 }
                 while (!sent.isEmpty()) {
-                    held.addFirst(mayHaveRun ? sent.removeLast().sentAt(context.now()) : sent.removeLast());
+                    RoutedCommand request = sent.removeLast();
+                    held.addFirst(mayHaveRun ? request.waitingSince(context.now()) : request);
                 }
             });
         }

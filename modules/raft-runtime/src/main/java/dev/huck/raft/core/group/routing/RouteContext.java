@@ -4,6 +4,7 @@ import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
+import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.core.group.connection.ClientDescription;
 import dev.huck.raft.core.model.group.RedisClusterNode;
 import dev.huck.raft.core.server.connection.GroupChannel;
@@ -11,6 +12,7 @@ import dev.huck.raft.core.server.connection.GroupResolver;
 import dev.huck.raft.core.server.connection.LocalClient;
 import dev.huck.raft.core.server.machine.RecordingApplier;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -36,10 +38,10 @@ public record RouteContext(ClientOutput output, GroupLocator locator, ClientDesc
     }
 
     /**
-     * Returns the item that hands the connection over to another protocol. The new handler runs on this node, with a client
+     * Returns the function that hands the connection over to another protocol. The new handler runs on this node, with a client
      * of the group, so it works wherever the group's replicas are.
      */
-    ReplyMerger.Item takeover(String group, @Nullable Machine prototype, RoutedCommand request) {
+    Consumer<ClientConnection> takeover(String group, @Nullable Machine prototype, RoutedCommand request) {
         RecordingApplier routing =
                 new RecordingApplier(home.using(request.settings()).caller().in(group));
         if (prototype != null) {
@@ -47,13 +49,13 @@ public record RouteContext(ClientOutput output, GroupLocator locator, ClientDesc
         }
         Function<ByteConnection, ByteHandler> opener = routing.opener();
         Supplier<Client> clients = home.caller().clientsOfCurrentUser();
-        return ReplyMerger.Item.of(connection -> {
+        return connection -> {
             connection.flush();
             if (opener == null || !connection.takeOver(opener, () -> LocalClient.select(clients.get(), group))) {
                 connection.replies().error("ERR this node can't hand the connection over to the command");
                 connection.flush();
                 connection.close();
             }
-        });
+        };
     }
 }

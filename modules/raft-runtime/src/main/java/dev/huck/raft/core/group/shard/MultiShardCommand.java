@@ -9,7 +9,6 @@ import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Sharding;
 import dev.huck.raft.api.internal.HashSlot;
 import dev.huck.raft.core.engine.reply.RecordedOutput;
-import dev.huck.raft.core.engine.reply.ReplyCodec;
 import dev.huck.raft.core.group.routing.GroupRoute;
 import dev.huck.raft.core.group.routing.RoutedCommand;
 import dev.huck.raft.core.model.entry.PartTag;
@@ -90,7 +89,7 @@ record MultiShardCommand(ShardRoutes routes, RoutedCommand request, Command comm
         List<GroupRoute> groups = routes.withHome(routes.all());
         routes.gather(request, groups, part -> command, replies -> {
             List<Integer> failed = IntStream.range(0, replies.size())
-                    .filter(i -> ReplyCodec.errorOf(replies.get(i).bytes()) != null)
+                    .filter(i -> replies.get(i).errorMessage() != null)
                     .boxed()
                     .toList();
             if (failed.isEmpty() || failed.size() == replies.size()) {
@@ -99,7 +98,7 @@ record MultiShardCommand(ShardRoutes routes, RoutedCommand request, Command comm
             }
             request.fail("UNKNOWN the command has taken effect in some groups only, so send it again; it has failed in "
                     + failed.stream().map(i -> groups.get(i).name()).collect(Collectors.joining(", ")) + ": "
-                    + ReplyCodec.errorOf(replies.get(failed.get(0)).bytes()));
+                    + replies.get(failed.get(0)).errorMessage());
         });
     }
 
@@ -124,7 +123,7 @@ record MultiShardCommand(ShardRoutes routes, RoutedCommand request, Command comm
 
     private void answer(List<RecordedOutput> replies, Function<List<Result>, Result> merge) {
         List<String> errors = replies.stream()
-                .map(reply -> ReplyCodec.errorOf(reply.bytes()))
+                .map(RecordedOutput::errorMessage)
                 .filter(Objects::nonNull)
                 .toList();
         if (!errors.isEmpty()) {

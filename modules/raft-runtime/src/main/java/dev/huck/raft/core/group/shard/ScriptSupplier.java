@@ -3,7 +3,6 @@ package dev.huck.raft.core.group.shard;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Sharding;
 import dev.huck.raft.api.Sharding.CachedScript;
-import dev.huck.raft.core.engine.reply.ReplyCodec;
 import dev.huck.raft.core.group.routing.RoutedCommand;
 import dev.huck.raft.core.server.connection.GroupChannel;
 import java.util.Collection;
@@ -36,14 +35,14 @@ final class ScriptSupplier {
         if (named.isEmpty()) {
             return;
         }
+        long since = request.since();
         for (CachedScript script : named) {
-            if (script.isDue(shard, request.since()) && inFlight.add(new Delivery(script, shard))) {
+            if (script.isDue(shard, since) && inFlight.add(new Delivery(script, shard))) {
                 routes.send(
                         routes.route(shard), request.asOwner().part(sharding().cacheWrite(script), reply -> {
-                            routes.context.output().consume(reply);
                             inFlight.remove(new Delivery(script, shard));
-                            if (ReplyCodec.errorOf(reply.output().bytes()) == null) {
-                                script.confirm(shard, request.since());
+                            if (reply.errorMessage() == null) {
+                                script.confirm(shard, since);
                             }
                         }));
             }

@@ -15,9 +15,7 @@ import dev.huck.raft.api.internal.HashSlot;
 import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.engine.reply.RecordedOutput;
-import dev.huck.raft.core.engine.reply.ReplyCodec;
 import dev.huck.raft.core.group.routing.GroupRoute;
-import dev.huck.raft.core.group.routing.ReplyMerger;
 import dev.huck.raft.core.group.routing.RouteContext;
 import dev.huck.raft.core.group.routing.RoutedCommand;
 import dev.huck.raft.core.model.entry.PartTag;
@@ -78,9 +76,9 @@ public final class ShardRouter {
     }
 
     /** Resolves a command, which then needs no further lookup or check of permissions on this node. */
-    public void route(RoutedCommand unresolved, Command command) {
-        ResolvedCommand resolved = home.using(unresolved.settings()).resolve(command);
-        RoutedCommand request = unresolved.resolvedAs(resolved);
+    public void route(RoutedCommand request, Command command) {
+        ResolvedCommand resolved = home.using(request.settings()).resolve(command);
+        request.setResolved(resolved);
         CommandLookup lookup = resolved.lookup();
         CommandSpec spec = resolved.spec();
         try {
@@ -97,7 +95,8 @@ public final class ShardRouter {
             } else if (spec.keySpecs().isEmpty()) {
                 routeWithoutKeys(request, resolved, spec);
             } else {
-                routeByKeys(isValidInShards() ? request : unresolved, resolved, spec);
+                request.setResolved(isValidInShards() ? resolved : null);
+                routeByKeys(request, resolved, spec);
             }
         } catch (CommandException e) {
             request.fail(ApplicationErrors.message(e));
@@ -144,6 +143,7 @@ public final class ShardRouter {
             if (spec.flags().contains("blocking")) {
                 sendBlocking(routes.route(shard), request, command);
             } else {
+                request.markExpectedSoon();
                 routes.send(routes.route(shard), request);
             }
         }
@@ -158,12 +158,12 @@ public final class ShardRouter {
         }
         routes.gate.close();
         routes.send(route, request.query(query, reply -> {
-            Result positions = reply.output().decode();
+            Result positions = reply.decode();
             if (positions.isError()) {
-                request.onAnswer().accept(reply);
+                request.answer(reply);
             } else {
-                context.output().consume(reply);
-                routes.send(route, request.replacedBy(sharding().withPositions(command, positions)));
+                request.replaceCommand(sharding().withPositions(command, positions));
+                routes.send(route, request);
             }
             routes.gate.open();
         }));
@@ -274,7 +274,7 @@ public final class ShardRouter {
             case "raft|session|open" -> openSession(request, command);
             // The client relies on a closed session to run no further command, so every shard must answer.
             case "raft|session|close" -> multiShard.send(routes.withHome(routes.all()), ResponsePolicy.AGG_MAX);
-            case "raft|session|do" -> routeInSession(request.resolvedAs(null), command);
+            case "raft|session|do" -> routeInSession(request, command);
             case "readonly", "readwrite" -> {
                 readsFromReplicas = spec.name().equals("readonly");
                 routes.home.add(request);
@@ -297,10 +297,7 @@ public final class ShardRouter {
             return;
         }
         AtomicReference<@Nullable String> error = new AtomicReference<>();
-        routes.home.add(request.answering(reply -> {
-            error.set(ReplyCodec.errorOf(reply.output().bytes()));
-            context.output().consume(reply);
-        }));
+        routes.home.add(request.answering(reply -> error.set(reply.errorMessage())));
         byte[] channel = command.bytes(0);
         boolean isSharded = command.name().equals("spublish");
         Consumer<Reply> count =
@@ -308,9 +305,8 @@ public final class ShardRouter {
         routes.home.add(request.operating(own -> own.answerOnMachineThread(count, PING), reply -> {
             String failure = error.get();
             if (failure == null) {
-                request.onAnswer().accept(reply);
+                request.answer(reply);
             } else {
-                context.output().consume(reply);
                 request.fail(failure);
             }
         }));
@@ -319,7 +315,7 @@ public final class ShardRouter {
     private void routeToDefaultGroup(RoutedCommand request, Command command, CommandSpec spec) {
         if (command.name().equals("config") || command.name().equals("acl")) {
             runAlone(request, reply -> {
-                request.onAnswer().accept(reply);
+                request.answer(reply);
                 routes.gate.open();
             });
         } else if (spec.flags().contains("may_replicate")
@@ -346,6 +342,7 @@ public final class ShardRouter {
     }
 
     private void routeInSession(RoutedCommand request, Command command) {
+        request.setResolved(null);
         Command carried = SessionTag.carried(command);
         CommandSpec spec = home.machine().commands().spec(carried);
         int slot = slotInOneShard(spec, carried, false);
@@ -362,7 +359,7 @@ public final class ShardRouter {
     }
 
     /** Runs a command in the default group after all earlier commands. The receiver of the reply opens the gate. */
-    private void runAlone(RoutedCommand request, Consumer<ReplyMerger.Item> onAnswer) {
+    private void runAlone(RoutedCommand request, Consumer<RecordedOutput> onAnswer) {
         routes.afterEarlierCommands(() -> {
             routes.gate.close();
             routes.home.add(request.answering(onAnswer));
@@ -372,10 +369,10 @@ public final class ShardRouter {
     /** Answers once all shards have the change, so that any later command of any client finds it. */
     private void changeSharedState(RoutedCommand request, Command command) {
         runAlone(request, reply -> {
-            String error = ReplyCodec.errorOf(reply.output().bytes());
+            String error = reply.errorMessage();
             RedisClusterNode node = routes.clusterNode();
             if (error != null && (node == null || !error.startsWith("ERR "))) {
-                request.onAnswer().accept(reply);
+                request.answer(reply);
                 routes.gate.open();
                 return;
             }
@@ -384,10 +381,9 @@ public final class ShardRouter {
                     .whenComplete((synced, failure) -> routes.gate.open(() -> {
                         Result repeated = node != null ? sharding().replyOfMaster(command, error, node.shard()) : null;
                         if (repeated == null && (error != null || failure == null)) {
-                            request.onAnswer().accept(reply);
+                            request.answer(reply);
                             return;
                         }
-                        context.output().consume(reply);
                         if (repeated != null && failure == null) {
                             request.answer(to -> MultiShardCommand.write(repeated, to));
                         } else {
@@ -449,7 +445,7 @@ public final class ShardRouter {
                 : routes.routes(routes.covered());
         routes.gate.close();
         routes.gather(request.asOwner(), tracked, part -> PING, replies -> {
-            if (tracking != null && replies.stream().anyMatch(reply -> ReplyCodec.errorOf(reply.bytes()) != null)) {
+            if (tracking != null && replies.stream().anyMatch(reply -> reply.errorMessage() != null)) {
                 context.output().disconnect(); // The client would miss invalidations.
             }
             routes.gate.open();

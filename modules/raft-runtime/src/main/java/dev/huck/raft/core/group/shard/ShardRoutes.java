@@ -37,6 +37,7 @@ public final class ShardRoutes {
 
     private final GroupLocator locator;
     private final Map<Integer, GroupRoute> routes = new ConcurrentSkipListMap<>();
+    private final Runnable onAnswered = this::answered;
     private @Nullable RedisClusterNode clusterNode;
     private boolean hasInputEnded;
     private int unanswered;
@@ -158,19 +159,21 @@ public final class ShardRoutes {
 
     void send(GroupRoute route, RoutedCommand request) {
         unanswered++;
-        route.add(request.answering(reply -> {
-            request.onAnswer().accept(reply);
-            Runnable waiting = --unanswered == 0 ? whenAnswered : null;
-            if (waiting != null) {
-                whenAnswered = null;
-                gate.open(waiting);
-            }
-        }));
+        request.afterAnswer(onAnswered);
+        route.add(request);
+    }
+
+    private void answered() {
+        Runnable waiting = --unanswered == 0 ? whenAnswered : null;
+        if (waiting != null) {
+            whenAnswered = null;
+            gate.open(waiting);
+        }
     }
 
     /** Sends a command of the router, which needs no permission and whose reply is discarded. */
     void sendUnseen(GroupRoute route, RoutedCommand request, Command command) {
-        send(route, request.asOwner().part(command, context.output()::consume));
+        send(route, request.asOwner().part(command, ignored -> {}));
     }
 
     /** Runs a task, before any later command, once the shards have answered all earlier commands. */
@@ -220,8 +223,7 @@ public final class ShardRoutes {
         for (int i = 0; i < groups.size(); i++) {
             int number = i;
             send(groups.get(i), request.part(parts.apply(i), reply -> {
-                context.output().consume(reply);
-                replies.put(number, reply.output());
+                replies.put(number, reply);
                 if (replies.size() == groups.size()) {
                     then.accept(List.copyOf(replies.values()));
                 }

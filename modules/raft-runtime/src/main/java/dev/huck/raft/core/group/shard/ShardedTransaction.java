@@ -5,7 +5,6 @@ import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.CommandTips.TransactionRole;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.internal.HashSlot;
-import dev.huck.raft.core.engine.reply.ReplyCodec;
 import dev.huck.raft.core.group.routing.GroupRoute;
 import dev.huck.raft.core.group.routing.RoutedCommand;
 import java.nio.ByteBuffer;
@@ -63,9 +62,8 @@ final class ShardedTransaction {
         GroupRoute route = routes.routeOf(slot);
         watched = route;
         routes.send(route, request.answering(reply -> {
-            hasWatchFailed |=
-                    route.equals(watched) && ReplyCodec.errorOf(reply.output().bytes()) != null;
-            request.onAnswer().accept(reply);
+            hasWatchFailed |= route.equals(watched) && reply.errorMessage() != null;
+            request.answer(reply);
         }));
     }
 
@@ -103,13 +101,13 @@ final class ShardedTransaction {
         ByteBuffer copy = ByteBuffer.allocate(command.encodedLength());
         command.encode(copy);
         routes.home.add(request.answering(reply -> {
-            transaction.isAborted |= ReplyCodec.errorOf(reply.output().bytes()) != null;
+            transaction.isAborted |= reply.errorMessage() != null;
             if (transaction.isAborted) {
                 transaction.commands.clear();
             } else {
                 transaction.commands.add(Command.decode(copy.flip()));
             }
-            request.onAnswer().accept(reply);
+            request.answer(reply);
         }));
     }
 
@@ -122,11 +120,11 @@ final class ShardedTransaction {
             return;
         }
         routes.context.home().calls().monitor(Objects.requireNonNull(request.resolved()), 0);
+        request.setResolved(null);
         routes.gate.close();
-        routes.home.add(request.operating(handler -> handler.caller().attach(null), ended -> {
-            routes.context.output().consume(ended);
-            routes.gate.open(() -> run(transaction, request.resolvedAs(null).sentAt(routes.context.now())));
-        }));
+        routes.home.add(request.operating(
+                handler -> handler.caller().attach(null),
+                ended -> routes.gate.open(() -> run(transaction, request.waitingSince(routes.context.now())))));
     }
 
     private void run(QueuedCommands transaction, RoutedCommand exec) {
@@ -144,9 +142,8 @@ final class ShardedTransaction {
             int shard = routes.shardOf(slot);
             transaction.commands.forEach(command -> scripts.supply(scripts.scriptsOf(command), shard, exec));
             GroupRoute route = routes.route(shard);
-            routes.send(route, exec.part(commandFor(TransactionRole.BEGIN), routes.context.output()::consume));
-            transaction.commands.forEach(
-                    command -> routes.send(route, exec.part(command, routes.context.output()::consume)));
+            routes.send(route, exec.part(commandFor(TransactionRole.BEGIN), ignored -> {}));
+            transaction.commands.forEach(command -> routes.send(route, exec.part(command, ignored -> {})));
             routes.send(route, exec);
             clear();
         }

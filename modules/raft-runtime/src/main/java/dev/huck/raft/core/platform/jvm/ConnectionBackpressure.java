@@ -4,7 +4,7 @@ import dev.huck.raft.api.spi.ClientConnection;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts one connection's commands in progress and their memory, and stops reading from the connection while there are
@@ -17,7 +17,7 @@ public final class ConnectionBackpressure {
      */
     public static final int MAX_OPERATIONS = 4096;
 
-    private final Consumer<Boolean> reading;
+    private final ClientConnection connection;
     private final ClientMemoryBudget budget;
     private final AtomicInteger outstanding = new AtomicInteger();
     private final AtomicLong reservedBytes = new AtomicLong();
@@ -28,14 +28,21 @@ public final class ConnectionBackpressure {
      */
     private volatile boolean suspended;
 
+    private volatile boolean allowsReading = true;
+    /** The other backpressure of the same connection; null if there is none. */
+    private volatile @Nullable ConnectionBackpressure partner;
+
     public ConnectionBackpressure(ClientConnection connection, ClientMemoryBudget budget) {
-        this(budget, connection::setReading);
+        this.connection = connection;
+        this.budget = budget;
     }
 
-    /** Creates the backpressure of a connection whose reading is paused and resumed by the given function. */
-    public ConnectionBackpressure(ClientMemoryBudget budget, Consumer<Boolean> reading) {
-        this.reading = reading;
-        this.budget = budget;
+    /** Returns a second backpressure with its own counts. The connection is read only while both allow it. */
+    public ConnectionBackpressure newPartner() {
+        ConnectionBackpressure other = new ConnectionBackpressure(connection, budget);
+        other.partner = this;
+        partner = other;
+        return other;
     }
 
     /** Whether no command is in progress, so that the connection's thread may write replies itself. */
@@ -106,7 +113,7 @@ public final class ConnectionBackpressure {
             return;
         }
         // The order matters: a thread that sees the flag and resumes reading does so after reading was stopped here.
-        reading.accept(false);
+        allowReading(false);
         paused.set(true);
         resumeIfDrained();
     }
@@ -117,7 +124,7 @@ public final class ConnectionBackpressure {
      */
     public void suspendReading() {
         suspended = true;
-        reading.accept(false);
+        allowReading(false);
     }
 
     /** Resumes reading from the connection as soon as its load allows. */
@@ -133,7 +140,22 @@ public final class ConnectionBackpressure {
                 && outstanding.get() <= MAX_OPERATIONS / 2
                 && reservedBytes.get() <= budget.connectionLimit() / 2
                 && paused.compareAndSet(true, false)) {
-            reading.accept(true);
+            allowReading(true);
         }
+    }
+
+    /** Repeats the call if another thread has changed a flag meanwhile, so that the last call has the current value. */
+    private void allowReading(boolean isAllowed) {
+        allowsReading = isAllowed;
+        boolean reading;
+        do {
+            reading = mayRead();
+            connection.setReading(reading);
+        } while (reading != mayRead());
+    }
+
+    private boolean mayRead() {
+        ConnectionBackpressure other = partner;
+        return allowsReading && (other == null || other.allowsReading);
     }
 }

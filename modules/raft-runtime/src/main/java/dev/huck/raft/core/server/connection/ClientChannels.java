@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The channels of one {@link ClientSession}: a single {@link GroupChannel}, or a router that chooses a channel for each
- * command and merges the replies. Each call has the settings of the client at that moment. Connection's thread only, unless
+ * command and orders the replies. Each call has the settings of the client at that moment. Connection's thread only, unless
  * stated otherwise.
  */
 public interface ClientChannels {

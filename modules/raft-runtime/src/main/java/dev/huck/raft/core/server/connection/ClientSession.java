@@ -40,7 +40,7 @@ public final class ClientSession
     private static final String NO_TRACKING_ERROR =
             "ERR client side caching is not supported by this application: CLIENT TRACKING can only be OFF";
 
-    private final SwitchableConnection connection;
+    private final ClientConnection connection;
     private final SharedConnectionContext context;
     private final StateMachineRunner runner;
     private final CommandResolver resolver;
@@ -84,7 +84,7 @@ public final class ClientSession
             StateMachineRunner runner,
             ClientKind kind,
             @Nullable ConnectionPrincipal principal) {
-        this.connection = new SwitchableConnection(client);
+        this.connection = client;
         this.context = context;
         this.runner = runner;
         this.resolver = new CommandResolver(context);
@@ -105,16 +105,11 @@ public final class ClientSession
         return home;
     }
 
-    public SwitchableConnection connection() {
-        return connection;
-    }
-
     /** Returns the current settings. The transport keeps the name and the protocol. */
     private ConnectionSettings settings() {
         ConnectionSettings current = settings;
-        ClientConnection client = connection.client();
-        if (current.protocol() != client.protocol() || !current.name().equals(client.name())) {
-            current = current.withClient(client.name(), client.protocol());
+        if (current.protocol() != connection.protocol() || !current.name().equals(connection.name())) {
+            current = current.withClient(connection.name(), connection.protocol());
             settings = current;
         }
         return current;

@@ -4,7 +4,6 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.platform.jvm.CommandCallCounter;
@@ -44,7 +43,6 @@ final class CommandPipeline {
     private static final String BUSY =
             "BUSY too many commands are in progress on this node (--memory-budget); nothing was done, try again";
 
-    private final ClientConnection connection;
     private final NodeMetrics metrics;
     private final Replicator replicator;
     private final StateMachineRunner runner;
@@ -65,14 +63,12 @@ final class CommandPipeline {
     private @Nullable CommandCallCounter callCounter;
 
     CommandPipeline(
-            ClientConnection connection,
             Replicator replicator,
             StateMachineRunner runner,
             ConnectionBackpressure backpressure,
             ReplyQueue replies,
             NodeMetrics metrics,
             LongSupplier clock) {
-        this.connection = connection;
         this.metrics = metrics;
         this.replicator = replicator;
         this.runner = runner;
@@ -204,7 +200,7 @@ final class CommandPipeline {
     }
 
     private void answerNow(Consumer<ReplySink> respond) {
-        ReplySink sink = connection.replies();
+        ReplySink sink = replies.connection().replies();
         hasUnflushedReplies = true;
         CommandCallCounter counter = callCounter;
         callCounter = null;

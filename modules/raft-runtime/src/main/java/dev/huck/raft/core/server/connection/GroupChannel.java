@@ -78,12 +78,12 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
                 connection, backpressure, context.counters().numbers.incrementAndGet(), term);
         this.resolver = new CommandResolver(context);
         this.pipeline = new CommandPipeline(
-                connection, context.replicator(), runner, backpressure, replies, context.metrics(), context.clock());
+                context.replicator(), runner, backpressure, replies, context.metrics(), context.clock());
         this.subscriptions = new ChannelSubscriptions(
                 context.pubSub(), context.budget(), runner, replies, pipeline, this::clusterNode);
         this.caller = new ConnectionCallerIdentity(
                 connection, replies, runner, context, context.group().name(), principal);
-        this.queuer = new MachineCommandQueuer(connection, context, runner, replies, pipeline, caller, subscriptions);
+        this.queuer = new MachineCommandQueuer(context, runner, replies, pipeline, caller, subscriptions);
         this.calls = new ClientCallObserver(
                 context.counters(), context.current(), context.pubSub(), context.wallClock(), connection);
         this.isExternal = kind == ClientKind.EXTERNAL;
@@ -400,6 +400,19 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
         pipeline.error(message);
     }
 
+    /**
+     * Stops writing straight to the client once the earlier commands are answered, because the client needs a second group.
+     *
+     * @param receiver gets all further output
+     * @param then runs when the earlier replies are flushed, so that another thread may write to the client
+     */
+    public void redirectReplies(ClientConnection receiver, Runnable then) {
+        reply(sink -> {
+            replies.redirect(receiver);
+            then.run();
+        });
+    }
+
     @Override
     public void pause(long nanos) {
         pipeline.pause(nanos);
@@ -466,6 +479,11 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
     }
 
     // ---- the client
+
+    /** Returns the connection for which this channel was opened. */
+    public ClientConnection client() {
+        return connection;
+    }
 
     /** Returns the state machine's view of the client. */
     public ConnectionCallerIdentity caller() {

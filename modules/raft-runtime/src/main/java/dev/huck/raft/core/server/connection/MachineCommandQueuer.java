@@ -10,7 +10,6 @@ import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
-import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.model.entry.PartTag;
@@ -44,7 +43,6 @@ final class MachineCommandQueuer {
     /** A longer staleness bound is reduced to this value. */
     private static final Duration MAX_STALENESS = Duration.ofDays(3650);
 
-    private final ClientConnection connection;
     private final SharedConnectionContext context;
     private final StateMachineRunner runner;
     private final ReplyQueue replies;
@@ -54,7 +52,6 @@ final class MachineCommandQueuer {
     private final ChannelSubscriptions subscriptions;
 
     MachineCommandQueuer(
-            ClientConnection connection,
             SharedConnectionContext context,
             StateMachineRunner runner,
             ReplyQueue replies,
@@ -62,7 +59,6 @@ final class MachineCommandQueuer {
             ConnectionCallerIdentity caller,
             ChannelSubscriptions subscriptions) {
         this.subscriptions = subscriptions;
-        this.connection = connection;
         this.context = context;
         this.runner = runner;
         this.replies = replies;
@@ -202,7 +198,7 @@ final class MachineCommandQueuer {
         replies.backpressure.suspendReading();
         QueuedClientCommand handOver = QueuedLocalCommand.deferred(replies, () -> {
             replies.flushReplies();
-            if (connection.takeOver(opener, client)) {
+            if (replies.connection().takeOver(opener, client)) {
                 return new CompletableFuture<>();
             }
             replies.backpressure.resumeReading();

@@ -32,7 +32,9 @@ public final class ReplyQueue {
      */
     public static final int FLUSH_THRESHOLD_BYTES = 64 << 10;
 
-    private final ClientConnection connection;
+    /** The receiver of the replies. Thread-safe; set by the thread that currently may write replies. */
+    private volatile ClientConnection connection;
+
     public final ConnectionBackpressure backpressure;
     /** The connection's number, which is unique until the node restarts. Thread-safe. */
     public final long number;
@@ -225,6 +227,16 @@ public final class ReplyQueue {
     }
 
     // ---- methods for the thread that currently may write replies
+
+    public ClientConnection connection() {
+        return connection;
+    }
+
+    /** Sends what has been written, and lets another receiver get all further replies. */
+    public void redirect(ClientConnection receiver) {
+        flush();
+        connection = receiver;
+    }
 
     public ExactlyOneReplyGuard guard() {
         return guard;
