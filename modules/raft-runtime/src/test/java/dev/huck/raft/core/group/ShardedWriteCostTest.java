@@ -1,6 +1,7 @@
 package dev.huck.raft.core.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -23,6 +24,7 @@ import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.model.group.ShardTable;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
+import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
 import dev.huck.raft.core.server.connection.BuiltInCommandTable;
 import dev.huck.raft.core.server.connection.ClientChannels;
 import dev.huck.raft.core.server.connection.ClientSession;
@@ -37,6 +39,7 @@ import java.io.DataInput;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -213,6 +216,22 @@ class ShardedWriteCostTest {
         earlier.complete(reply -> reply.simple("EARLIER"));
         home.manualThread.run();
         assertEquals("+EARLIER +OK", reply());
+    }
+
+    @Test
+    void clientIsReadOnlyWhileTheRouterAndTheDefaultGroupBothAllowIt() {
+        ConnectionBackpressure ofDefaultGroup = session.home().replies().backpressure;
+        String[] commands = new String[ConnectionBackpressure.MAX_OPERATIONS];
+        Arrays.fill(commands, "set mine 1");
+        send(commands);
+        ofDefaultGroup.suspendReading();
+        ofDefaultGroup.resumeReading();
+        assertFalse(connection.reading, "the router has too many commands");
+        ofDefaultGroup.suspendReading();
+        assertEquals(commands.length, reply().split(" ").length);
+        assertFalse(connection.reading, "the default group delays the client");
+        ofDefaultGroup.resumeReading();
+        assertTrue(connection.reading);
     }
 
     /** Returns a copy of a group's context that counts lookups, and uses the node's budget. */
