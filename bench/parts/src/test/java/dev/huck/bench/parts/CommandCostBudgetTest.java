@@ -14,6 +14,7 @@ import dev.huck.harness.Await;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.internal.HashSlot;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -41,65 +42,105 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class CommandCostBudgetTest {
     private enum Via {
+        /** The embedded client of the leader. */
         EMBEDDED,
-        RESP
+        /** A socket to the leader. */
+        RESP,
+        /** A socket to a follower, which forwards the commands. */
+        FOLLOWER,
+        /** A socket to the usual port of a node that forwards all commands to the leader of shard 0. */
+        ONE_SHARD,
+        /** The same socket, with keys of three shards, of which the node leads one. */
+        ALL_SHARDS
     }
 
     /** The most that three nodes and the client may spend together: bytes for a command, the rest for a batch. */
-    private record Budget(Via via, String command, int batch, int bytes, double syncs, double handOvers) {}
+    private record Budget(
+            Via via, String command, int batch, int bytes, double syncs, double handOvers, double messages) {}
 
     /**
      * Bytes and syncs have about 15 % more than the measured cost. Hand-overs have more room, because a producer hands a
-     * batch over whenever it finds the event loop awake. Lower a budget when the cost falls.
+     * batch over whenever it finds the event loop awake. So have peer messages, because a leader announces a commit
+     * in a message of its own if the next batch is late. Lower a budget when the cost falls.
      */
     private static final List<Budget> BUDGETS = List.of(
-            new Budget(Via.EMBEDDED, "SET", 1, 37_000, 3.4, 14),
-            new Budget(Via.EMBEDDED, "SET", 64, 2_900, 3.4, 14),
-            new Budget(Via.EMBEDDED, "GET", 1, 19_800, 0, 4),
-            new Budget(Via.EMBEDDED, "GET", 64, 1_410, 0, 4),
-            new Budget(Via.RESP, "SET", 1, 37_000, 3.4, 12),
-            new Budget(Via.RESP, "SET", 64, 2_760, 3.4, 12),
-            new Budget(Via.RESP, "GET", 1, 19_400, 0, 3),
-            new Budget(Via.RESP, "GET", 64, 1_010, 0, 3));
+            new Budget(Via.EMBEDDED, "SET", 1, 37_000, 3.4, 14, 7),
+            new Budget(Via.EMBEDDED, "SET", 64, 2_900, 3.4, 14, 7),
+            new Budget(Via.EMBEDDED, "GET", 1, 19_800, 0, 4, 5),
+            new Budget(Via.EMBEDDED, "GET", 64, 1_410, 0, 4, 5),
+            new Budget(Via.RESP, "SET", 1, 37_000, 3.4, 12, 7),
+            new Budget(Via.RESP, "SET", 64, 2_760, 3.4, 12, 7),
+            new Budget(Via.RESP, "GET", 1, 19_400, 0, 3, 5),
+            new Budget(Via.RESP, "GET", 64, 1_010, 0, 3, 5),
+            new Budget(Via.FOLLOWER, "SET", 1, 47_600, 3.4, 17, 8),
+            new Budget(Via.FOLLOWER, "SET", 64, 5_700, 3.4, 17, 8));
+
+    private static final List<Budget> BUDGETS_WITH_SHARDS = List.of(
+            new Budget(Via.ONE_SHARD, "SET", 1, 67_000, 3.4, 17, 9),
+            new Budget(Via.ONE_SHARD, "SET", 64, 6_650, 3.4, 17, 9),
+            new Budget(Via.ALL_SHARDS, "SET", 64, 7_600, 10.2, 46, 21));
 
     private static final String VALUE = "v".repeat(100);
 
     @TempDir
     private Path folder;
 
+    private final ReportTable table = new ReportTable(
+            "via",
+            "command",
+            "batch",
+            "bytes per command",
+            "syncs per batch",
+            "hand-overs per batch",
+            "peer messages per batch");
+    private final List<Executable> checks = new ArrayList<>();
+
     @Test
     void warmCommandsStayWithinTheirBudgets() throws Exception {
-        ReportTable table = new ReportTable(
-                "via", "command", "batch", "bytes per command", "syncs per batch", "hand-overs per batch");
-        List<Executable> checks = new ArrayList<>();
-        try (CountingCluster cluster = new CountingCluster(folder);
+        try (CountingCluster cluster = new CountingCluster(folder.resolve("group"), false);
                 Client client = cluster.leader().client();
-                Socket socket = connect(cluster.leader().address())) {
+                Socket leader = connect(cluster.leader().address());
+                Socket follower = connect(cluster.follower().address())) {
             for (Budget budget : BUDGETS) { // The SETs come first, and write the keys that the GETs read.
-                Cost cost = cluster.measure(
-                        budget.via == Via.EMBEDDED ? embedded(cluster, client, budget) : overResp(socket, budget));
-                double bytes = cost.bytes() / budget.batch;
-                String[] row = {
-                    budget.via.name(),
-                    budget.command,
-                    "" + budget.batch,
-                    String.format(Locale.ROOT, "%.0f of %d", bytes, budget.bytes),
-                    String.format(Locale.ROOT, "%.1f of %.1f", cost.syncs(), budget.syncs),
-                    String.format(Locale.ROOT, "%.1f of %.1f", cost.handOvers(), budget.handOvers)
-                };
-                table.row(row);
-                checks.add(() -> assertTrue(
-                        bytes <= budget.bytes && cost.syncs() <= budget.syncs && cost.handOvers() <= budget.handOvers,
-                        "over the budget of bytes, syncs or hand-overs: " + Arrays.toString(row)));
+                Batch batch = budget.via == Via.EMBEDDED
+                        ? embedded(cluster, client, budget)
+                        : overResp(budget.via == Via.FOLLOWER ? follower : leader, budget);
+                compare(budget, cluster.measure(batch));
+            }
+        }
+        try (CountingCluster cluster = new CountingCluster(folder.resolve("shards"), true);
+                Socket socket = connect(cluster.follower().address())) {
+            for (Budget budget : BUDGETS_WITH_SHARDS) {
+                compare(budget, cluster.measure(overResp(socket, budget)));
             }
         }
         Files.writeString(Path.of("target", "command-costs.md"), table.markdown());
         assertAll(checks);
     }
 
+    private void compare(Budget budget, Cost cost) {
+        double bytes = cost.bytes() / budget.batch;
+        String[] row = {
+            budget.via.name(),
+            budget.command,
+            "" + budget.batch,
+            String.format(Locale.ROOT, "%.0f of %d", bytes, budget.bytes),
+            String.format(Locale.ROOT, "%.1f of %.1f", cost.syncs(), budget.syncs),
+            String.format(Locale.ROOT, "%.1f of %.1f", cost.handOvers(), budget.handOvers),
+            String.format(Locale.ROOT, "%.1f of %.1f", cost.messages(), budget.messages)
+        };
+        table.row(row);
+        checks.add(() -> assertTrue(
+                bytes <= budget.bytes
+                        && cost.syncs() <= budget.syncs
+                        && cost.handOvers() <= budget.handOvers
+                        && cost.messages() <= budget.messages,
+                "over the budget of bytes, syncs, hand-overs or messages: " + Arrays.toString(row)));
+    }
+
     private static Batch embedded(CountingCluster cluster, Client client, Budget budget) {
-        Command[] commands = IntStream.range(0, budget.batch)
-                .mapToObj(i -> isWrite(budget) ? Command.of("SET", key(i), VALUE) : Command.of("GET", key(i)))
+        Command[] commands = keys(budget).stream()
+                .map(key -> isWrite(budget) ? Command.of("SET", key, VALUE) : Command.of("GET", key))
                 .toArray(Command[]::new);
         Result expected = isWrite(budget) ? new Result.Simple("OK") : new Result.Bulk(VALUE.getBytes(US_ASCII));
         CompletableFuture<?>[] replies = new CompletableFuture<?>[commands.length];
@@ -123,11 +164,11 @@ class CommandCostBudgetTest {
     /** The whole pipeline is one write to the socket, so the node receives it at once. */
     private static Batch overResp(Socket socket, Budget budget) throws IOException {
         ByteArrayOutputStream pipeline = new ByteArrayOutputStream();
-        for (int i = 0; i < budget.batch; i++) {
+        for (String key : keys(budget)) {
             pipeline.writeBytes(
                     isWrite(budget)
-                            ? RespSetGetProtocol.encode("SET", key(i), VALUE)
-                            : RespSetGetProtocol.encode("GET", key(i)));
+                            ? RespSetGetProtocol.encode("SET", key, VALUE)
+                            : RespSetGetProtocol.encode("GET", key));
         }
         byte[] request = pipeline.toByteArray();
         String reply = isWrite(budget) ? "+OK\r\n" : "$" + VALUE.length() + "\r\n" + VALUE + "\r\n";
@@ -153,7 +194,15 @@ class CommandCostBudgetTest {
         return budget.command.equals("SET");
     }
 
-    private static String key(int number) {
-        return RespSetGetProtocol.key(VALUE.length(), number);
+    private static List<String> keys(Budget budget) {
+        return IntStream.iterate(0, number -> number + 1)
+                .mapToObj(number -> RespSetGetProtocol.key(VALUE.length(), number))
+                .filter(key -> budget.via != Via.ONE_SHARD || shardOf(key) == 0)
+                .limit(budget.batch)
+                .toList();
+    }
+
+    private static int shardOf(String key) {
+        return HashSlot.shardOf(HashSlot.of(key.getBytes(US_ASCII)), CountingCluster.NODES);
     }
 }

@@ -3,9 +3,11 @@ package dev.huck.bench.parts;
 import dev.huck.bench.report.PerformanceMetrics;
 import dev.huck.example.clone.CloneMachine;
 import dev.huck.harness.Await;
+import dev.huck.raft.api.GroupInfo;
 import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.Role;
 import dev.huck.raft.core.node.RaftNode;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.jvm.ProductionEnvironment;
@@ -25,14 +27,15 @@ import java.util.concurrent.locks.LockSupport;
  * batch starts on an idle cluster, so the host's speed does not decide how commands are grouped.
  */
 final class CountingCluster implements AutoCloseable {
-    private static final int NODES = 3;
+    static final int NODES = 3;
+
     private static final int WARM_UP_BATCHES = 32;
     private static final int ROUNDS = 15;
     private static final int BATCHES_PER_ROUND = 8;
     private static final long POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
     /** What a batch costs all three nodes and the client together. */
-    record Cost(double bytes, double syncs, double handOvers) {}
+    record Cost(double bytes, double syncs, double handOvers, double messages) {}
 
     /** Sends commands, and checks their replies. */
     @FunctionalInterface
@@ -49,7 +52,8 @@ final class CountingCluster implements AutoCloseable {
     private final Runnable arrive = arrived::release;
     private final Runnable pause = this::pause;
 
-    CountingCluster(Path folder) throws Exception {
+    /** Starts a cluster of one group, or one in which each node leads the shard with its own number. */
+    CountingCluster(Path folder, boolean isSharded) throws Exception {
         for (int i = 0; i < NODES; i++) {
             // Heartbeats are rare, so that few fall into a batch, and a busy host causes no election.
             Options.Builder builder = Options.builder()
@@ -58,6 +62,9 @@ final class CountingCluster implements AutoCloseable {
                     .heartbeat(Duration.ofSeconds(2))
                     .electionTimeoutMin(Duration.ofSeconds(20))
                     .electionTimeoutMax(Duration.ofSeconds(30));
+            if (isSharded) {
+                builder.shards(NODES);
+            }
             if (i > 0) {
                 builder.join(leader().address());
             }
@@ -71,10 +78,48 @@ final class CountingCluster implements AutoCloseable {
                                 .filter(MemberInfo::voter)
                                 .count()
                         == NODES);
+        if (isSharded) {
+            Await.until("shards with three voters", this::haveAllGroupsAllVoters);
+            for (int shard = 0; shard < NODES; shard++) {
+                makeLeader(nodes.get(shard), "shard-" + shard);
+            }
+        }
     }
 
+    private boolean haveAllGroupsAllVoters() {
+        List<GroupInfo> groups = leader().groups().list();
+        return groups.size() > NODES
+                && groups.stream().allMatch(group -> group.voters().size() == NODES);
+    }
+
+    /** The cluster would spread the leaders itself only after many of its long election timeouts. */
+    private void makeLeader(Node node, String group) throws Exception {
+        Await.until(group + " to be led by " + node.address(), () -> {
+            for (Node each : nodes) {
+                Node replica = each.groups().replica(group).orElseThrow();
+                if (replica.status().role() == Role.LEADER) {
+                    if (each.equals(node)) {
+                        return true;
+                    }
+                    // A transfer fails if the cluster has begun another one. The next poll repeats it.
+                    replica.transferLeadership(node.address())
+                            .exceptionally(failure -> null)
+                            .toCompletableFuture()
+                            .get(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                }
+            }
+            return false;
+        });
+    }
+
+    /** Returns the leader of the default group and of shard 0. */
     Node leader() {
         return nodes.get(0);
+    }
+
+    /** Returns a follower of the default group and of shard 0. */
+    Node follower() {
+        return nodes.get(1);
     }
 
     /** Sends commands while the leader's event threads are paused, so that the threads find all commands at once. */
@@ -100,12 +145,16 @@ final class CountingCluster implements AutoCloseable {
             run(batch, BATCHES_PER_ROUND);
             Cost after = total(threads);
             rounds.add(new Cost(
-                    after.bytes - before.bytes, after.syncs - before.syncs, after.handOvers - before.handOvers));
+                    after.bytes - before.bytes,
+                    after.syncs - before.syncs,
+                    after.handOvers - before.handOvers,
+                    after.messages - before.messages));
         }
         return new Cost(
                 PerformanceMetrics.median(rounds, Cost::bytes) / BATCHES_PER_ROUND,
                 PerformanceMetrics.median(rounds, Cost::syncs) / BATCHES_PER_ROUND,
-                PerformanceMetrics.median(rounds, Cost::handOvers) / BATCHES_PER_ROUND);
+                PerformanceMetrics.median(rounds, Cost::handOvers) / BATCHES_PER_ROUND,
+                PerformanceMetrics.median(rounds, Cost::messages) / BATCHES_PER_ROUND);
     }
 
     private Cost total(long[] threads) {
@@ -113,9 +162,12 @@ final class CountingCluster implements AutoCloseable {
                 (double) Arrays.stream(allocations.getThreadAllocatedBytes(threads))
                         .sum(),
                 (double) Arrays.stream(environments)
-                        .mapToLong(node -> node.log().syncs())
+                        .mapToLong(CountingEnvironment::syncs)
                         .sum(),
-                (double) handOvers());
+                (double) handOvers(),
+                (double) Arrays.stream(environments)
+                        .mapToLong(CountingEnvironment::messages)
+                        .sum());
     }
 
     private void run(Batch batch, int times) throws Exception {
@@ -125,13 +177,13 @@ final class CountingCluster implements AutoCloseable {
         }
     }
 
-    /** Waits until all logs have synced the leader's entries, and the event threads have run their tasks. */
+    /** Waits until all logs have synced their leaders' entries, and the event threads have run their tasks. */
     private void awaitIdle() throws InterruptedException, TimeoutException {
         long begin = System.nanoTime();
-        for (CountingEnvironment node : environments) {
-            while (node.log().syncedIndex() < environments[0].log().appendedIndex()) {
+        for (String group : environments[0].logs().keySet()) {
+            while (!isSynced(group)) {
                 if (System.nanoTime() - begin > Await.TIMEOUT.toNanos()) {
-                    throw new TimeoutException("a node has not synced the leader's entries");
+                    throw new TimeoutException("a node has not synced the leader's entries of " + group);
                 }
                 LockSupport.parkNanos(POLL_NANOS);
             }
@@ -145,12 +197,23 @@ final class CountingCluster implements AutoCloseable {
         } while (handOvers() != before);
     }
 
-    /** Gives a task to each event thread, waits until all have begun it, and returns the number of threads. */
+    private boolean isSynced(String group) {
+        long appended = 0;
+        long synced = Long.MAX_VALUE;
+        for (CountingEnvironment node : environments) {
+            CountingLogStore log = node.logs().get(group);
+            appended = Math.max(appended, log.appendedIndex());
+            synced = Math.min(synced, log.syncedIndex());
+        }
+        return synced >= appended;
+    }
+
     private void pause() {
         arrived.release();
         resumed.acquireUninterruptibly();
     }
 
+    /** Gives a task to each event thread, waits until all have begun it, and returns the number of threads. */
     private int runOnEachThread(CountingEnvironment node, Runnable task) throws InterruptedException, TimeoutException {
         int count = 0;
         for (EventThread thread : node.threads()) {

@@ -1,6 +1,7 @@
 package dev.huck.bench.parts;
 
 import dev.huck.raft.api.Durability;
+import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.platform.env.Disk;
@@ -9,34 +10,54 @@ import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.HeapMeter;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A node's environment that counts the syncs of its log, and the hand-overs to its event threads from other threads.
- * Counting allocates almost nothing.
+ * A node's environment that counts the syncs of its logs, the messages to its peers, and the hand-overs to its event
+ * threads from other threads. Counting allocates almost nothing.
  */
 final class CountingEnvironment implements NodeEnvironment {
     private final NodeEnvironment real;
     private final List<EventThread> threads = new CopyOnWriteArrayList<>();
     private final AtomicLong handOvers = new AtomicLong();
-    private @Nullable CountingLogStore log;
+    private final AtomicLong messages = new AtomicLong();
+    private final String group;
+    private final Map<String, CountingLogStore> logs;
 
     CountingEnvironment(NodeEnvironment real) {
+        this(real, Groups.DEFAULT, new ConcurrentHashMap<>());
+    }
+
+    private CountingEnvironment(NodeEnvironment real, String group, Map<String, CountingLogStore> logs) {
         this.real = real;
+        this.group = group;
+        this.logs = logs;
     }
 
     long handOvers() {
         return handOvers.get();
     }
 
-    CountingLogStore log() {
-        return Objects.requireNonNull(log);
+    long messages() {
+        return messages.get();
+    }
+
+    long syncs() {
+        return logs.values().stream().mapToLong(CountingLogStore::syncs).sum();
+    }
+
+    /** Returns the logs of the node's replicas, by the names of their groups. */
+    Map<String, CountingLogStore> logs() {
+        return logs;
     }
 
     /** Returns the node's event threads. Tasks that are given to these are not counted. */
@@ -106,8 +127,33 @@ final class CountingEnvironment implements NodeEnvironment {
 
     @Override
     public LogStore openLog(Durability durability) throws IOException {
-        log = new CountingLogStore(real.openLog(durability));
+        CountingLogStore log = new CountingLogStore(real.openLog(durability));
+        logs.put(group, log);
         return log;
+    }
+
+    /** A folder's name is that of its group, followed by a dot and the replica's number. */
+    @Override
+    public NodeEnvironment openReplicaFolder(String folder) throws IOException {
+        return new CountingEnvironment(
+                real.openReplicaFolder(folder), folder.substring(0, folder.lastIndexOf('.')), logs);
+    }
+
+    @Override
+    public Transport openTransport() throws IOException {
+        Transport transport = real.openTransport();
+        InvocationHandler counter = (proxy, method, arguments) -> {
+            if (method.getName().equals("send")) {
+                messages.incrementAndGet();
+            }
+            try {
+                return method.invoke(transport, arguments);
+            } catch (InvocationTargetException e) {
+                throw e.getCause();
+            }
+        };
+        return (Transport)
+                Proxy.newProxyInstance(Transport.class.getClassLoader(), new Class<?>[] {Transport.class}, counter);
     }
 
     @Override
@@ -153,11 +199,6 @@ final class CountingEnvironment implements NodeEnvironment {
     @Override
     public String setLogAside(boolean again) throws IOException {
         return real.setLogAside(again);
-    }
-
-    @Override
-    public Transport openTransport() throws IOException {
-        return real.openTransport();
     }
 
     @Override
