@@ -73,7 +73,7 @@ public final class PerformanceReport {
                 saved.targets.forEach(target -> targets.row(
                         target.description(),
                         String.format(Locale.ROOT, "%.2f", target.ratio()),
-                        String.format(Locale.ROOT, "%.1f", target.goal()),
+                        Double.toString(target.goal()),
                         target.ratio() >= target.goal() ? "reached" : "missed"));
                 sections.append('\n').append(Files.readString(folder.resolve(part + ".md")));
             } else {

@@ -20,7 +20,8 @@ import java.util.function.Consumer;
 
 /**
  * Compares three nodes with a redis-server that has two replicas and answers {@code WAITAOF}, and a new cluster's first
- * SETs with its warm rate. Optionally compares loads through a follower with the same loads at the leader.
+ * SETs with its warm rate. Then compares pipelined SETs through a follower, and optionally GETs, with the same loads at
+ * the leader.
  */
 final class ThroughputScenario implements BenchmarkScenario {
     private static final SetCommandLoad BASE = SetCommandLoad.BASE;
@@ -30,8 +31,9 @@ final class ThroughputScenario implements BenchmarkScenario {
     private static final ComparedLoad UNPIPELINED = new ComparedLoad("three nodes: SET", SET, 1, 2.5);
     private static final ComparedLoad PIPELINED = new ComparedLoad("three nodes: SET", SET, 16, 2);
 
+    private static final ComparedLoad FORWARDED = new ComparedLoad("SET through a follower", SET, 16, 0.85);
     private static final List<ComparedLoad> THROUGH_A_FOLLOWER = List.of(
-            new ComparedLoad("SET through a follower", SET, 16, ComparedLoad.NO_GOAL),
+            FORWARDED,
             new ComparedLoad("GET through a follower", GET, 16, ComparedLoad.NO_GOAL),
             new ComparedLoad("SET and GET in turn through a follower", MIXED, 16, ComparedLoad.NO_GOAL));
 
@@ -62,9 +64,7 @@ final class ThroughputScenario implements BenchmarkScenario {
                         ScenarioResult.of("a new cluster's first 40,000 SETs, pipeline 1", firstSets.median(), "/s")
                                 .withBaseline("its warm rate", warm)
                                 .atLeast(0.6));
-                if (!plan.isBrief()) {
-                    compareFollower(plan, huck, findings);
-                }
+                compareFollower(plan, huck, findings);
             }
         }
     }
@@ -90,10 +90,11 @@ final class ThroughputScenario implements BenchmarkScenario {
     private static void compareFollower(
             MeasurementPlan plan, BenchmarkedHuckCluster huck, Consumer<ScenarioResult> findings) throws IOException {
         String follower = huck.follower().address();
+        List<ComparedLoad> loads = plan.isBrief() ? List.of(FORWARDED) : THROUGH_A_FOLLOWER;
         List<AlternatingLoads.Load> all = new ArrayList<>();
-        THROUGH_A_FOLLOWER.forEach(load -> all.addAll(List.of(load.on(huck, follower), load.on(huck))));
+        loads.forEach(load -> all.addAll(List.of(load.on(huck, follower), load.on(huck))));
         ComparedLoad.warmUp(all, plan.warmUp());
-        for (ComparedLoad load : THROUGH_A_FOLLOWER) {
+        for (ComparedLoad load : loads) {
             load.compare(plan, load.on(huck, follower), "at the leader", load.on(huck), findings);
         }
     }

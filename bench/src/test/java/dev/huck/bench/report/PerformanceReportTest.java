@@ -38,6 +38,16 @@ class PerformanceReportTest {
     }
 
     @Test
+    void targetIsNotRounded() throws IOException {
+        PerformanceReport report = new PerformanceReport(folder, List.of("part"));
+        List<Target> targets = List.of(new Target("part", 0.86, 0.85));
+        report.save("part", Map.of(), new ReportSection("part", "text\n", Map.of(), targets, false));
+
+        String text = Files.readString(report.file());
+        assertTrue(text.contains("| part | 0.86 | 0.85 | reached |"), text);
+    }
+
+    @Test
     void barsAreProportionalWithinTheirGroup() {
         String svg = new BarChart("a < b")
                 .add("small", "one", 1, true)
