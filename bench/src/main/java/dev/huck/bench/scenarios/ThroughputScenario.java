@@ -95,7 +95,7 @@ final class ThroughputScenario implements BenchmarkScenario {
         loads.forEach(load -> all.addAll(List.of(load.on(huck, follower), load.on(huck))));
         ComparedLoad.warmUp(all, plan.warmUp());
         for (ComparedLoad load : loads) {
-            load.compare(plan, load.on(huck, follower), "at the leader", load.on(huck), findings);
+            load.compare(plan, load.on(huck, follower), "the leader", load.on(huck), findings);
         }
     }
 }

@@ -59,8 +59,8 @@ class CommandCostBudgetTest {
             Via via, String command, int batch, int bytes, double syncs, double handOvers, double messages) {}
 
     /**
-     * Bytes and syncs have about 15 % more than the measured cost. Hand-overs have more room, because a producer hands a
-     * batch over whenever it finds the event loop awake. So have peer messages, because a leader announces a commit
+     * Bytes and syncs have about 15 % more than the measured cost. Hand-overs have more room, because a producer hands
+     * a batch over whenever it finds the event loop awake. So have peer messages, because a leader announces a commit
      * in a message of its own if the next batch is late. Lower a budget when the cost falls.
      */
     private static final List<Budget> BUDGETS = List.of(
