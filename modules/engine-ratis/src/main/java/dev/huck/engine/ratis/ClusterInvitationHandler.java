@@ -3,13 +3,15 @@ package dev.huck.engine.ratis;
 import dev.huck.engine.ratis.NodeIdentityFile.JoinMode;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.spi.LogDirectory;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
-import dev.huck.raft.core.platform.jvm.FileSystemDisk;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.apache.ratis.util.FileUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClusterInvitationHandler {
     private final boolean mayStop;
-    private final FileSystemDisk disk;
+    private final Path data;
     private final NodeIdentityFile folder;
     private final SnapshotStore snapshots;
     private final Consumer<Throwable> stop;
@@ -41,13 +43,9 @@ final class ClusterInvitationHandler {
     }
 
     ClusterInvitationHandler(
-            Options options,
-            FileSystemDisk disk,
-            NodeIdentityFile folder,
-            SnapshotStore snapshots,
-            Consumer<Throwable> stop) {
+            Options options, NodeIdentityFile folder, SnapshotStore snapshots, Consumer<Throwable> stop) {
         this.mayStop = options.joinsIfInvited();
-        this.disk = disk;
+        this.data = options.directory();
         this.folder = folder;
         this.snapshots = snapshots;
         this.stop = stop;
@@ -102,8 +100,8 @@ final class ClusterInvitationHandler {
         if (invitation != null && isUnused()) {
             // Clear the cluster id first, so that a crash can't leave a partly deleted log in use.
             folder.setCluster(null, JoinMode.JOINED);
-            disk.deleteFolder(RatisServer.LOG_FOLDER);
-            disk.forceFolder("");
+            FileUtils.deleteFully(data.resolve(RatisServer.LOG_FOLDER));
+            LogDirectory.sync(data);
             folder.setCluster(invitation.cluster(), invitation.as());
         }
     }

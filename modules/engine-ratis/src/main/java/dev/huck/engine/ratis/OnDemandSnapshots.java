@@ -3,6 +3,7 @@ package dev.huck.engine.ratis;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.runtime.SnapshotScheduler;
 import java.util.Map;
@@ -40,17 +41,17 @@ final class OnDemandSnapshots {
     private long requestedAt;
 
     OnDemandSnapshots(
-            Options options,
+            ProcessResources host,
             SnapshotStore files,
             RatisSnapshotStorage storage,
             ReplicatedMachine machine,
             RatisAgreedConfiguration agreed) {
         this.agreed = agreed;
         this.machine = machine;
-        this.options = options;
+        this.options = host.options();
         this.files = files;
         this.storage = storage;
-        this.scheduler = new SnapshotScheduler(this::intervalBytes, machine);
+        this.scheduler = new SnapshotScheduler(host, this::intervalBytes, machine);
     }
 
     /** Returns the scheduler of all snapshots, also if the state is in the heap. */

@@ -31,6 +31,9 @@ record PeerRequestHandler(
         LongSupplier appliedIndex,
         ProgramSummary program,
         BooleanSupplier hasGroups) {
+    /** The first protocol version in which a member answers {@link #command}. */
+    static final int COMMAND_PROTOCOL = 4;
+
     private static final byte COMMAND = 0;
     private static final byte FRAME = 1;
     /** Without an argument, this is the third release's question whether a node supports groups. */

@@ -5,13 +5,12 @@ import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
-import dev.huck.raft.core.model.cluster.VersionLimit;
 import dev.huck.raft.core.model.group.GroupDirectory;
-import dev.huck.raft.core.platform.jvm.StartupReplay;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
+import java.util.function.BinaryOperator;
+import java.util.function.IntSupplier;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftConfiguration;
@@ -25,8 +24,8 @@ final class RatisAgreedConfiguration {
     private final Options options;
     private final long self;
     private final VersionRange machine;
-    private final StartupReplay replay;
-    private final Supplier<VersionLimit> limit;
+    private final BinaryOperator<SupportedVersions> offer;
+    private final IntSupplier versionOfFounder;
 
     /** The configuration as of the newest entry that was passed to the state machine. */
     private volatile Configuration configuration;
@@ -36,18 +35,22 @@ final class RatisAgreedConfiguration {
 
     private volatile boolean hasVersionRisen;
 
+    /**
+     * @param offer returns the versions that this node may offer, given those that it supports and those announced
+     * @param versionOfFounder returns the version with which a new group begins
+     */
     RatisAgreedConfiguration(
             Options options,
             long self,
             VersionRange machine,
-            StartupReplay replay,
-            Supplier<VersionLimit> limit,
+            BinaryOperator<SupportedVersions> offer,
+            IntSupplier versionOfFounder,
             Configuration configuration) {
         this.options = options;
         this.self = self;
         this.machine = machine;
-        this.replay = replay;
-        this.limit = limit;
+        this.offer = offer;
+        this.versionOfFounder = versionOfFounder;
         this.configuration = configuration;
     }
 
@@ -86,8 +89,7 @@ final class RatisAgreedConfiguration {
         int announced =
                 Math.max(inUse, recorded == null ? 0 : recorded.versions().machineMax());
         int protocol = recorded == null ? 0 : recorded.versions().protocolMax();
-        SupportedVersions all = limit.get().atLeast(protocol, announced).apply(supported(inUse));
-        return new VersionReport(replay.isComplete() ? all : all.withMachineUpTo(announced), versionInUse());
+        return new VersionReport(offer.apply(supported(inUse), assumed(protocol, announced)), versionInUse());
     }
 
     private SupportedVersions supported(int inUse) {
@@ -115,8 +117,7 @@ final class RatisAgreedConfiguration {
     Configuration nextConfiguration(RaftConfiguration peers, Map<Long, VersionReport> reports, boolean isChanging) {
         Configuration before = configuration;
         boolean first = before.members().isEmpty();
-        int inUse =
-                first ? limit.get().ofFounder(options.protocolMax(), machine).machineMax() : before.machine();
+        int inUse = first ? versionOfFounder.getAsInt() : before.machine();
         boolean mayRaise = !isChanging;
         List<Member> members = new ArrayList<>();
         for (Member member : members(peers)) {
@@ -132,7 +133,7 @@ final class RatisAgreedConfiguration {
         }
         Configuration next = new Configuration(
                 before.index(), members, first ? Configuration.Settings.of(options) : before.settings(), inUse);
-        return mayRaise ? next.withRaisedMachineVersion(VersionLimit.UNLIMITED) : next;
+        return mayRaise ? next.withRaisedMachineVersion(machine.newest()) : next;
     }
 
     /** Converts the peers of Ratis's configuration to Huck's members, with the versions that the log records. */

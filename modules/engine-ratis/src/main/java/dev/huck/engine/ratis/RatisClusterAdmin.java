@@ -12,7 +12,6 @@ import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.engine.EngineStatus;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.model.message.TransportMessage;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import java.util.HashMap;
@@ -236,7 +235,7 @@ final class RatisClusterAdmin implements ClusterAdmin {
     @Override
     public CompletionStage<List<String>> askPeers(Command command) {
         RatisComponents wired = parts;
-        if (wired == null || wired.agreed().configuration().protocol() < TransportMessage.MIN_PROTOCOL) {
+        if (wired == null || wired.agreed().configuration().protocol() < PeerRequestHandler.COMMAND_PROTOCOL) {
             return CompletableFuture.completedFuture(List.of());
         }
         Message request = command.name().equals(APPLIED_INDEX.name())

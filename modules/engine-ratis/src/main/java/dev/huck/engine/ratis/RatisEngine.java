@@ -5,7 +5,7 @@ import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.Engine;
 import dev.huck.raft.core.platform.jvm.FileSystemDisk;
-import dev.huck.raft.core.runtime.EngineResources;
+import dev.huck.raft.core.platform.jvm.IoErrors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Supplier;
@@ -45,7 +45,7 @@ public final class RatisEngine implements Engine {
             NodeIdentityFile.checkEngine(options.directory());
             FileSystemDisk.checkContents(NodeIdentityFile.dataDirectory(options.directory()));
         } catch (IOException e) {
-            throw EngineResources.storageFailed(e);
+            throw IoErrors.storageFailed(e);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.huck.engine.ratis;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Redirect;
 import dev.huck.raft.api.spi.Transport;
@@ -12,25 +13,18 @@ import dev.huck.raft.core.group.ReplicaSetup;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.ProgramSummary;
 import dev.huck.raft.core.model.group.GroupDirectory;
-import dev.huck.raft.core.model.group.GroupRecord;
-import dev.huck.raft.core.model.group.RedisClusterNode;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
-import dev.huck.raft.core.platform.jvm.FileSystemDisk;
 import dev.huck.raft.core.platform.jvm.IoErrors;
-import dev.huck.raft.core.platform.jvm.ProcessResources;
-import dev.huck.raft.core.platform.jvm.ProductionEnvironment;
 import dev.huck.raft.core.platform.jvm.TaskQueueThread;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.runtime.AbstractNode;
-import dev.huck.raft.core.runtime.ClientServingComponents;
 import dev.huck.raft.core.runtime.EngineResources;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -53,8 +47,6 @@ final class RatisNode extends AbstractNode {
 
     private final Options options;
     private final GroupIdentity identity;
-    private final ProcessResources host;
-    private final ClientServingComponents clients;
     private final RatisReplicator replication;
     private final RatisClusterAdmin members;
     private final RatisMembershipChanger changes;
@@ -75,35 +67,35 @@ final class RatisNode extends AbstractNode {
     /** What a replica of a further group gets from its node; {@code home} is the default group. */
     private record Parent(ReplicaSetup setup, RatisDivision home) {}
 
-    static RatisNode open(Options options, Supplier<? extends Machine> supplier) {
+    static Node open(Options options, Supplier<? extends Machine> supplier) {
         RatisUnsupportedFeatures.refuse(options);
         Path data = NodeIdentityFile.dataDirectory(options.directory());
         Options inside = options.toBuilder()
                 .directory(data)
                 .maxCommandBytes(Math.min(options.maxCommandBytes(), RatisSettings.MAX_COMMAND_BYTES))
                 .build();
-        CompletableFuture<RatisNode> opened = new CompletableFuture<>();
-        ProductionEnvironment environment = new ProductionEnvironment(inside, failureHandler(opened));
-        Transport transport = null;
+        return openInProduction(inside, environment -> open(environment, options.directory(), inside, supplier));
+    }
+
+    /** @param options name the data directory, which lies within {@code directory} */
+    private static RatisNode open(
+            NodeEnvironment environment, Path directory, Options options, Supplier<? extends Machine> supplier)
+            throws IOException {
+        Transport transport = environment.openTransport();
         EngineResources resources = null;
+        boolean isOpen = false;
         try {
-            transport = environment.openTransport();
-            resources = EngineResources.open(environment, inside, transport, supplier);
-            String address = advertisedAddress(inside, transport);
+            resources = EngineResources.open(environment, options, transport, supplier);
             RatisStorageRecovery recovery = new RatisStorageRecovery(resources);
-            NodeIdentityFile identity = recovery.openIdentity(options.directory(), address);
-            SnapshotStore snapshots = recovery.recoverNode(identity);
-            RatisNode node = new RatisNode(resources, identity, snapshots, null);
+            NodeIdentityFile identity = recovery.openIdentity(directory, advertisedAddress(options, transport));
+            RatisNode node = new RatisNode(resources, identity, recovery.recoverNode(identity), null);
             node.startNode(identity, supplier);
-            opened.complete(node);
+            isOpen = true;
             return node;
-        } catch (IOException e) {
-            throw EngineResources.storageFailed(e);
         } finally {
-            if (!opened.isDone()) {
+            if (!isOpen) {
                 Optional.ofNullable(resources).ifPresent(EngineResources::closeMachines);
-                Optional.ofNullable(transport).ifPresent(Transport::close);
-                environment.close();
+                transport.close();
             }
         }
     }
@@ -117,7 +109,7 @@ final class RatisNode extends AbstractNode {
     static @Nullable RatisNode openReplica(ReplicaSetup setup, RatisMemberId name, RatisDivision home) {
         NodeEnvironment environment = setup.environment();
         Options options = setup.options();
-        GroupRecord unclaimedIn = setup.unclaimedIn();
+        ReplicaSetup.KnownGroup unclaimedIn = setup.unclaimedIn();
         EngineResources toClose = null;
         try {
             ReplicaIdentityFile identity = ReplicaIdentityFile.read(options.directory(), name);
@@ -135,13 +127,13 @@ final class RatisNode extends AbstractNode {
             RatisNode node = new RatisNode(resources, identity, snapshots, new Parent(setup, home));
             if (isNew && unclaimedIn != null) {
                 // A deposed leader may still count this node's earlier replica as a voter.
-                node.applier.startInTerm(unclaimedIn.leader().term());
+                node.applier.startInTerm(unclaimedIn.term());
             }
             node.startReplica(identity, isNew);
             toClose = null;
             return node;
         } catch (IOException e) {
-            throw EngineResources.storageFailed(e);
+            throw IoErrors.storageFailed(e);
         } finally {
             Optional.ofNullable(toClose).ifPresent(EngineResources::closeMachines);
         }
@@ -150,32 +142,32 @@ final class RatisNode extends AbstractNode {
     private RatisNode(
             EngineResources resources, GroupIdentity identity, SnapshotStore snapshots, @Nullable Parent parent)
             throws IOException {
+        super(
+                resources,
+                snapshots,
+                parent == null ? null : parent.setup(),
+                identity.name().id(),
+                identity.name().store());
         NodeEnvironment environment = resources.environment();
         Transport transport = resources.transport();
         this.options = resources.options();
         this.identity = identity;
         RatisMemberId name = identity.name();
-        this.host = resources.newHost(parent == null ? null : parent.setup());
-        this.clients = new ClientServingComponents(
-                host,
-                resources.machines(),
-                snapshots,
-                this::shutdown,
-                parent == null ? groupHost() : parent.setup().group());
-        this.replication = new RatisReplicator(environment, options, host, this::fail, this::onLeaderElected);
-        this.members = new RatisClusterAdmin(host, identity, snapshots);
-        clients.acceptClientsWhileLoading(this, name.id(), name.store());
-        this.machine = clients.openWithoutDigests(replication, members, name.store());
+        this.replication = new RatisReplicator(environment, options, this::fail, this::onLeaderElected);
+        this.members = new RatisClusterAdmin(host(), identity, snapshots);
+        this.machine = openMachine(replication, members, name.store());
         SnapshotStore.SnapshotInfo newest = snapshots.newest();
         this.agreed = new RatisAgreedConfiguration(
                 options,
                 name.store(),
                 machine.versions(),
-                host.replay(),
-                environment::versionLimit,
+                host()::versionsToOffer,
+                () -> resources
+                        .versionsOfFounder(parent == null ? null : parent.setup(), machine.versions())
+                        .machineMax(),
                 newest == null ? Configuration.EMPTY : newest.configuration());
         RatisSnapshotStorage links = new RatisSnapshotStorage(snapshots, options.directory());
-        OnDemandSnapshots onDemand = new OnDemandSnapshots(options, snapshots, links, machine, agreed);
+        OnDemandSnapshots onDemand = new OnDemandSnapshots(host(), snapshots, links, machine, agreed);
         ProgramSummary program = ProgramSummary.of(options, machine.commands());
         PeerRequestHandler requests = new PeerRequestHandler(
                 transport,
@@ -193,8 +185,7 @@ final class RatisNode extends AbstractNode {
                 : parent.home().server();
         this.ratis = new RatisDivision(server, identity, options);
         this.founder = identity instanceof NodeIdentityFile file
-                ? new ClusterInvitationHandler(
-                        options, (FileSystemDisk) environment.disk(), file, snapshots, this::fail)
+                ? new ClusterInvitationHandler(options, file, snapshots, this::fail)
                 : null;
         this.adminThread = parent == null
                 ? environment.newThread("members")
@@ -211,11 +202,12 @@ final class RatisNode extends AbstractNode {
                 machine, ratis, applier, changes, onDemand.scheduler(), agreed, founder, replicaChanges);
         replication.wire(parts, afterBackup);
         members.wire(parts);
-        host.disk().attach(new RatisLogCompactor(parts, links, host, replication::writeEmptyEntry), snapshots);
+        RatisLogCompactor compactor = new RatisLogCompactor(links, replication::writeEmptyEntry);
+        onDemand.scheduler().compactOnRequest(snapshots, compactor::purge);
     }
 
     private void startNode(NodeIdentityFile file, Supplier<? extends Machine> supplier) throws IOException {
-        RatisGroupEngine engine = new RatisGroupEngine(host, file, ratis, groupHost());
+        RatisGroupEngine engine = new RatisGroupEngine(host(), file, ratis, groupHost());
         groups = engine;
         try {
             attachGroups(engine, supplier);
@@ -224,7 +216,7 @@ final class RatisNode extends AbstractNode {
             closeAfterFailedStart();
             throw e;
         }
-        startServing(host.environment().newThread("absences"), () -> {});
+        startServing(host().environment().newThread("absences"), () -> {});
         startGroups();
         if (options.join().isPresent()) {
             changes.join(file, this::fail);
@@ -257,10 +249,10 @@ final class RatisNode extends AbstractNode {
     /** @param restart see {@link RatisDivision#needsRestart} */
     private void startServing(EventThread monitor, Runnable restart) {
         machine.start(ratis.lastIndex());
-        clients.start(this);
-        host.start(event -> options.listener().ifPresent(listener -> listener.happened(event)));
+        startClients();
+        host().start(event -> options.listener().ifPresent(listener -> listener.happened(event)));
         monitor.execute(
-                new RatisFollowerMonitor(monitor, ratis, clients::client, replication::writeEmptyEntry, restart)
+                new RatisFollowerMonitor(monitor, ratis, this::client, replication::writeEmptyEntry, restart)
                         ::checkPeriodically);
         monitor.execute(
                 new MemberVersionPoller(monitor, ratis, agreed, replication::onVersionsReported)::pollPeriodically);
@@ -273,7 +265,7 @@ final class RatisNode extends AbstractNode {
         try {
             closeRatis();
         } finally {
-            host.stop();
+            host().stop();
         }
     }
 
@@ -282,22 +274,12 @@ final class RatisNode extends AbstractNode {
     private void onLeaderElected(String leader) {
         boolean replaced = wasLeader && !leader.equals(address());
         wasLeader = leader.equals(address());
-        host.metrics().add("leader_changes", 1);
+        host().metrics().add("leader_changes", 1);
         if (replaced && options.redirect() == Redirect.SENTINEL) {
-            host.transport().leaveClients();
+            host().transport().leaveClients();
         } else if (replaced && !options.forward() && !closing.get()) {
-            host.transport().moveClients(leader, CLIENT_MOVE_TIMEOUT);
+            host().transport().moveClients(leader, CLIENT_MOVE_TIMEOUT);
         }
-    }
-
-    @Override
-    protected ProcessResources host() {
-        return host;
-    }
-
-    @Override
-    protected ClientServingComponents clients() {
-        return clients;
     }
 
     @Override
@@ -312,14 +294,8 @@ final class RatisNode extends AbstractNode {
     }
 
     @Override
-    public boolean isMasterAt(int clusterPortIndex) {
-        RedisClusterNode own = groupHost().clusterNodeAt(clusterPortIndex);
-        return own == null ? leads() : own.isMaster(groupHost().directory());
-    }
-
-    @Override
-    public boolean leads() {
-        return !clients.isStarting() && (replication.isLeader() || groupHost().isSharded());
+    protected boolean isLeader() {
+        return replication.isLeader();
     }
 
     @Override
@@ -330,9 +306,8 @@ final class RatisNode extends AbstractNode {
     // ---- shutdown
 
     @Override
-    public CompletionStage<Void> shutdown() {
-        clients.runWhenStarted(() -> end(null));
-        return closed();
+    protected void stopGracefully() {
+        end(null);
     }
 
     @Override
@@ -380,8 +355,8 @@ final class RatisNode extends AbstractNode {
         } catch (IOException | RuntimeException e) {
             LOG.warn("error while closing: {}", e.getMessage());
         }
-        host.stop();
-        host.close();
+        host().stop();
+        host().close();
         options.listener().ifPresent(listener -> listener.ended(Optional.ofNullable(problem)));
     }
 
@@ -411,7 +386,7 @@ final class RatisNode extends AbstractNode {
         applier.stopDelivery();
         CompletableFuture<Void> ended = new CompletableFuture<>();
         machine.close(() -> ended.complete(null));
-        if (!clients.isStarting()) {
+        if (!isStarting()) {
             await(ended.copy(), CLOSE_TIMEOUT_SECONDS);
             if (machine.isSavingAtClose()) {
                 await(ended, ReplicatedMachine.SAVE_AT_CLOSE_SECONDS - CLOSE_TIMEOUT_SECONDS);
@@ -432,11 +407,11 @@ final class RatisNode extends AbstractNode {
         } catch (IOException e) {
             LOG.debug("no other node has taken over", e);
         }
-        status().leader().filter(leader -> !leader.equals(address())).ifPresent(leader -> host.transport()
+        status().leader().filter(leader -> !leader.equals(address())).ifPresent(leader -> host().transport()
                 .moveClients(leader, CLIENT_MOVE_TIMEOUT)
                 .toCompletableFuture()
                 .join());
-        host.transport().stopClients();
+        host().transport().stopClients();
         long end = System.nanoTime() + options.electionTimeoutMax().toNanos();
         while ((!replication.isIdle() || machine.hasPendingDeliveryAcks() || hasUnappliedEntries())
                 && System.nanoTime() - end < 0) {

@@ -12,9 +12,6 @@ import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.env.BatchingQueue;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
-import dev.huck.raft.core.platform.jvm.NodeMetrics;
-import dev.huck.raft.core.platform.jvm.ProcessResources;
-import dev.huck.raft.core.platform.jvm.ReplicaDiskUsage;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -37,12 +34,8 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
     private static final int MAX_TASKS_PER_BATCH = 4096;
     private static final long CONFIGURATION_RETRY_NANOS = 50_000_000L;
 
-    /** About what Ratis and the envelope add to an entry. */
-    private static final long RECORD_OVERHEAD_BYTES = 80;
-
     private final NodeEnvironment environment;
     private final Options options;
-    private final ReplicaDiskUsage usage;
     private final EventThread thread;
     private final BatchingQueue<Runnable> inbox;
     private final Consumer<Throwable> failed;
@@ -57,7 +50,6 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
     /** Whether the leader may have to write a new configuration entry. */
     private boolean configurationDirty;
 
-    private final NodeMetrics metrics;
     private boolean isRetryScheduled;
     /** The other members' answers in the latest round of {@link MemberVersionPoller}, until they are in the log. */
     private Map<Long, VersionReport> reports = Map.of();
@@ -71,13 +63,7 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
      * @param elected receives the address of each new leader, on the event-loop thread
      */
     RatisReplicator(
-            NodeEnvironment environment,
-            Options options,
-            ProcessResources host,
-            Consumer<Throwable> failed,
-            Consumer<String> elected) {
-        this.metrics = host.metrics();
-        this.usage = host.disk();
+            NodeEnvironment environment, Options options, Consumer<Throwable> failed, Consumer<String> elected) {
         this.elected = elected;
         this.environment = environment;
         this.options = options;
@@ -223,8 +209,6 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
 
     @Override
     public void snapshotSaved(LogPosition position) {
-        usage.setLogBytes(usage.bytesSinceSnapshot()); // Ratis purges the log up to the newest snapshot.
-        metrics.add("snapshots_taken", 1);
         requireWired(parts).snapshots().saved(position);
     }
 
@@ -254,7 +238,6 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
             requireWired(proposals).onTermStarted(lastTerm);
         }
         requireWired(parts).snapshots().onLogGrown(entry.payload().length);
-        usage.onLogGrown(entry.payload().length + RECORD_OVERHEAD_BYTES);
         return requests;
     }
 

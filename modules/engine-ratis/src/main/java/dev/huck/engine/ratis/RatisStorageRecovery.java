@@ -3,13 +3,13 @@ package dev.huck.engine.ratis;
 import dev.huck.engine.ratis.NodeIdentityFile.JoinMode;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.core.model.group.GroupDirectory;
-import dev.huck.raft.core.platform.jvm.FileSystemDisk;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.runtime.EngineResources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
+import org.apache.ratis.util.FileUtils;
 import org.jspecify.annotations.Nullable;
 
 /** Prepares the folder of a node or of a replica before Ratis opens the log. */
@@ -64,13 +64,13 @@ record RatisStorageRecovery(EngineResources resources) {
     }
 
     private SnapshotStore openSnapshots(boolean isNew) throws IOException {
-        FileSystemDisk disk = (FileSystemDisk) resources.environment().disk();
         if (isNew) {
             // Any existing data was left by an interrupted first start.
-            disk.deleteFolder(RatisServer.LOG_FOLDER);
-            disk.deleteFolder("snapshots");
+            FileUtils.deleteFully(resources.options().directory().resolve(RatisServer.LOG_FOLDER));
+            resources.deleteSnapshots();
         }
-        return SnapshotStore.open(disk, resources.options().snapshotsKept());
+        return SnapshotStore.open(
+                resources.environment().disk(), resources.options().snapshotsKept());
     }
 
     private void recoverState(SnapshotStore snapshots, boolean isEmpty, @Nullable UUID cluster) throws IOException {

@@ -2,7 +2,7 @@ package dev.huck.engine.ratis;
 
 import dev.huck.engine.ratis.NodeIdentityFile.JoinMode;
 import dev.huck.raft.api.spi.LogDirectory;
-import dev.huck.raft.core.model.group.GroupRecord;
+import dev.huck.raft.core.group.ReplicaSetup;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -33,7 +33,7 @@ record ReplicaIdentityFile(RatisMemberId name, UUID cluster, JoinMode origin) im
     }
 
     /** Returns the identity of a replica that has never been a member. Each founding gets a new cluster id. */
-    static ReplicaIdentityFile create(RatisMemberId name, GroupRecord group, RandomGenerator random) {
+    static ReplicaIdentityFile create(RatisMemberId name, ReplicaSetup.KnownGroup group, RandomGenerator random) {
         return group.clusterId() == 0
                 ? new ReplicaIdentityFile(name, new UUID(random.nextLong() | 1, group.id()), JoinMode.CREATED)
                 : new ReplicaIdentityFile(name, new UUID(group.clusterId(), group.id()), JoinMode.LEARNER);

@@ -43,8 +43,11 @@ class ClusterInvitationHandlerTest {
         NodeIdentityFile folder = NodeIdentityFile.open(directory, NAME);
         folder.setCluster(OWN, JoinMode.CREATED);
         log = Files.createDirectory(NodeIdentityFile.dataDirectory(directory).resolve(RatisServer.LOG_FOLDER));
-        founder = new ClusterInvitationHandler(
-                Options.builder().joinsIfInvited(true).build(), disk, folder, SnapshotStore.open(disk, 2), stops::add);
+        Options options = Options.builder()
+                .directory(NodeIdentityFile.dataDirectory(directory))
+                .joinsIfInvited(true)
+                .build();
+        founder = new ClusterInvitationHandler(options, folder, SnapshotStore.open(disk, 2), stops::add);
     }
 
     @AfterEach

@@ -7,9 +7,7 @@ import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
-import dev.huck.raft.core.model.cluster.VersionLimit;
 import dev.huck.raft.core.model.group.GroupDirectory;
-import dev.huck.raft.core.platform.jvm.StartupReplay;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +32,7 @@ class RatisAgreedConfigurationTest {
                 (proxy, method, role) ->
                         role[0] == RaftPeerRole.FOLLOWER ? List.of(SELF.peer(false), OTHER.peer(false)) : List.of());
         return new RatisAgreedConfiguration(
-                        Options.builder().build(), 1, PROGRAM, new StartupReplay(), () -> VersionLimit.NONE, agreed)
+                        Options.builder().build(), 1, PROGRAM, (supported, announced) -> supported, PROGRAM::newest, agreed)
                 .nextConfiguration(peers, reports, isChanging);
     }
 

@@ -12,22 +12,18 @@ import dev.huck.raft.core.backup.BackupRestorer;
 import dev.huck.raft.core.offline.OfflineNodeDirectory;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.jvm.FileSystemDisk;
+import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.LogFolder;
 import dev.huck.raft.core.platform.jvm.ProductionEnvironment;
 import dev.huck.raft.core.platform.jvm.ReadOnlyDisk;
-import dev.huck.raft.core.platform.jvm.Slf4jProviderCheck;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.core.replica.recovery.NodeStartup;
-import dev.huck.raft.core.runtime.AbstractNode;
-import dev.huck.raft.core.runtime.EngineResources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.slf4j.LoggerFactory;
 
 /**
  * The provider of the default engine, named {@code raft}. It implements Raft as described in Ongaro's dissertation and
@@ -50,8 +46,8 @@ public final class RaftEngine implements Engine {
     }
 
     /**
-     * Other engines also need this module, for its client-facing server. So only a durable log store on the path shows
-     * that the application wants this engine.
+     * The server and the test kit bring this module, and an application of an earlier release had it for any engine. So
+     * only a durable log store on the path shows that the application wants this engine.
      */
     @Override
     public boolean isComplete() {
@@ -77,23 +73,13 @@ public final class RaftEngine implements Engine {
                 throw new HuckException.StartFailed("ERR " + NodeFile.MISSING, null);
             }
         } catch (IOException e) {
-            throw EngineResources.storageFailed(e);
+            throw IoErrors.storageFailed(e);
         }
     }
 
     @Override
     public Node open(Options options, Supplier<? extends Machine> machine) {
-        Slf4jProviderCheck.check(LoggerFactory.getILoggerFactory(), System.err);
-        CompletableFuture<RaftNode> opened = new CompletableFuture<>();
-        ProductionEnvironment environment = new ProductionEnvironment(options, AbstractNode.failureHandler(opened));
-        try {
-            RaftNode node = RaftNode.open(environment, options, machine);
-            opened.complete(node);
-            return node;
-        } catch (RuntimeException | Error e) {
-            environment.close();
-            throw e;
-        }
+        return RaftNode.open(options, machine);
     }
 
     @Override

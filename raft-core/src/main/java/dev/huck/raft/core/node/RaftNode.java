@@ -5,10 +5,10 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.MemberReport;
+import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.PastEvent;
 import dev.huck.raft.api.Role;
-import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.spi.Lane;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.backup.BackupRestorer;
@@ -19,15 +19,11 @@ import dev.huck.raft.core.group.GroupEngine;
 import dev.huck.raft.core.group.GroupHost;
 import dev.huck.raft.core.group.ReplicaSetup;
 import dev.huck.raft.core.group.RunningReplica;
-import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
-import dev.huck.raft.core.model.cluster.VersionLimit;
 import dev.huck.raft.core.model.group.GroupDirectory;
-import dev.huck.raft.core.model.group.RedisClusterNode;
 import dev.huck.raft.core.offline.ForcedClusterMarker;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.IoErrors;
-import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
@@ -37,7 +33,6 @@ import dev.huck.raft.core.replica.loop.RaftEventLoop;
 import dev.huck.raft.core.replica.recovery.NodeStartup;
 import dev.huck.raft.core.replica.recovery.StartupLogRecovery;
 import dev.huck.raft.core.runtime.AbstractNode;
-import dev.huck.raft.core.runtime.ClientServingComponents;
 import dev.huck.raft.core.runtime.EngineResources;
 import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.core.server.machine.ReplicatedClientState;
@@ -61,8 +56,6 @@ public final class RaftNode extends AbstractNode {
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     private final NodeRecord record;
-    private final ProcessResources host;
-    private final ClientServingComponents clients;
     private final RaftEventLoop loop;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final AtomicBoolean ending = new AtomicBoolean();
@@ -72,18 +65,13 @@ public final class RaftNode extends AbstractNode {
     /** Whether {@link #open} has completed the node. Its threads run, and may fail, before that. */
     private volatile boolean isOpen;
 
+    static Node open(Options options, Supplier<? extends Machine> supplier) {
+        return openInProduction(options, environment -> open(environment, options, supplier));
+    }
+
     /** Opens the data directory, recovers the node's state and starts the node. */
     public static RaftNode open(NodeEnvironment environment, Options options, Supplier<? extends Machine> supplier) {
         return open(environment, options, supplier, null);
-    }
-
-    private static SupportedVersions versionsOfFounder(
-            NodeEnvironment environment, Options options, @Nullable ReplicaSetup replica, VersionRange program) {
-        VersionLimit limit = environment.versionLimit();
-        if (replica != null) {
-            limit = replica.node().hold().limitOfFounder(limit, environment.replica(), program);
-        }
-        return limit.ofFounder(options.protocolMax(), program);
     }
 
     /** @param replica the setup of a replica of another group; null for a node with its default group */
@@ -109,7 +97,7 @@ public final class RaftNode extends AbstractNode {
             NodeRecord before = opened.file.record();
             if (environment.isLogVolatile()) {
                 before = null;
-                NodeStartup.deleteSnapshots(environment.disk());
+                resources.deleteSnapshots();
             }
             SnapshotStore snapshots =
                     SnapshotStore.open(environment.disk(), options.snapshotsKept(), environment::nanoTime);
@@ -124,8 +112,7 @@ public final class RaftNode extends AbstractNode {
                     opened.file,
                     opened.log.store(),
                     snapshots.newest() != null,
-                    () -> versionsOfFounder(
-                            environment, options, replica, machines.get().versions()),
+                    () -> resources.versionsOfFounder(replica, machines.get().versions()),
                     environment.wallNanos(),
                     replica != null);
             record = NodeStartup.raiseTerm(record, opened.file, snapshots.newest());
@@ -194,34 +181,21 @@ public final class RaftNode extends AbstractNode {
             SnapshotStore snapshots,
             @Nullable ReplicaSetup replica)
             throws IOException {
+        super(resources, snapshots, replica, record.nodeId(), record.storeId());
         this.record = record;
-        this.host = resources.newHost(replica);
-        this.clients = new ClientServingComponents(
-                host, resources.machines(), snapshots, this::shutdown, replica == null ? groupHost() : replica.group());
-        clients.acceptClientsWhileLoading(this, record.nodeId(), record.storeId());
         this.loop = new RaftEventLoop(
-                host,
+                host(),
                 Objects.requireNonNull(opened.file),
                 Objects.requireNonNull(opened.log),
                 snapshots,
-                clients,
+                clients(),
                 this::fail);
     }
 
     private void start() {
-        clients.start(this);
+        startClients();
         loop.start();
-        host.start(loop::publishEvent);
-    }
-
-    @Override
-    protected ProcessResources host() {
-        return host;
-    }
-
-    @Override
-    protected ClientServingComponents clients() {
-        return clients;
+        host().start(loop::publishEvent);
     }
 
     @Override
@@ -236,13 +210,13 @@ public final class RaftNode extends AbstractNode {
 
     @Override
     public boolean received(byte[] frame, Consumer<String> sender) {
-        if (host.environment().replica() == null && GroupHost.isForGroups(frame)) {
+        if (host().environment().replica() == null && GroupHost.isForGroups(frame)) {
             // A frame for a replica that is gone must not make the sender give up the link, which all groups share.
             groupHost().received(frame, sender);
             return true;
         }
         // A starting node drops frames. Its peers repeat them, as for a node that is down.
-        return clients.isStarting() || loop.received(frame, sender);
+        return isStarting() || loop.received(frame, sender);
     }
 
     @Override
@@ -252,14 +226,8 @@ public final class RaftNode extends AbstractNode {
     }
 
     @Override
-    public boolean isMasterAt(int clusterPortIndex) {
-        RedisClusterNode own = groupHost().clusterNodeAt(clusterPortIndex);
-        return own == null ? leads() : own.isMaster(groupHost().directory());
-    }
-
-    @Override
-    public boolean leads() {
-        return status().role() == Role.LEADER || groupHost().isSharded();
+    protected boolean isLeader() {
+        return status().role() == Role.LEADER;
     }
 
     /** Returns the consensus core, for tests that run the node on one thread. */
@@ -285,9 +253,9 @@ public final class RaftNode extends AbstractNode {
      * thread.
      */
     public NodeMemoryView memory() {
-        ReplicatedClientState replicated = clients.replicatedClients();
+        ReplicatedClientState replicated = clients().replicatedClients();
         return new NodeMemoryView(
-                host.budget().held(),
+                host().budget().held(),
                 loop.forwardedBytesExceptNewest(),
                 loop.messagesHeldBack(),
                 loop.deferredBytes(),
@@ -305,29 +273,28 @@ public final class RaftNode extends AbstractNode {
 
     @Override
     public CompletionStage<Optional<MemberReport>> report(String address) {
-        return clients.isStarting()
+        return isStarting()
                 ? CompletableFuture.completedFuture(Optional.empty())
                 : checked(loop.cluster().report(address));
     }
 
     @Override
     public List<PastEvent> pastEvents() {
-        return clients.isStarting() ? List.of() : loop.cluster().pastEvents();
+        return isStarting() ? List.of() : loop.cluster().pastEvents();
     }
 
     @Override
     public CompletionStage<Void> transferLeadership() {
-        return clients.isStarting()
+        return isStarting()
                 ? super.transferLeadership()
                 : audited(Command.of("raft", "TRANSFER"), checked(loop.cluster().transferLeadership()));
     }
 
     @Override
-    public CompletionStage<Void> shutdown() {
+    protected void stopGracefully() {
         if (closing.compareAndSet(false, true)) {
-            clients.runWhenStarted(() -> stopGroups(true, () -> loop.shutDownGracefully(this::stop)));
+            stopGroups(true, () -> loop.shutDownGracefully(this::stop));
         }
-        return closed();
     }
 
     /**
@@ -376,7 +343,7 @@ public final class RaftNode extends AbstractNode {
 
     private void closeResources(@Nullable Throwable closeFailure) {
         try {
-            host.stop();
+            host().stop();
         } catch (RuntimeException | Error e) {
             fail(e);
         } finally {
@@ -390,7 +357,7 @@ public final class RaftNode extends AbstractNode {
         try {
             loop.ended(problem);
         } finally {
-            host.close();
+            host().close();
         }
     }
 
@@ -441,12 +408,12 @@ public final class RaftNode extends AbstractNode {
 
         @Override
         public void send(String address, Lane lane, byte[] frame) {
-            host.transport().send(address, lane, frame);
+            host().transport().send(address, lane, frame);
         }
 
         @Override
         public void sendProbe(String address, byte[] frame) {
-            host.transport().sendProbe(address, frame);
+            host().transport().sendProbe(address, frame);
         }
     }
 }

@@ -55,7 +55,7 @@ public final class FaultCampaignOptions {
         return planted == null
                 ? flags
                 : flags + " "
-                        + PlantedBugPatch.compileToJvmFlag(RepositoryPaths.root(), folder.resolve("planted"), planted);
+                        + PlantedBugPatch.compileToJvmFlags(RepositoryPaths.root(), folder.resolve("planted"), planted);
     }
 
     /**

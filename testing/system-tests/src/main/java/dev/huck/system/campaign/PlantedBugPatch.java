@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Plants a known bug in the engine of node processes, to test whether a campaign detects the bug. */
 public final class PlantedBugPatch {
@@ -16,16 +18,21 @@ public final class PlantedBugPatch {
      * @param home the repository root, which holds the sources
      * @param folder receives the compiled classes
      * @param bug the name of the planted bug
-     * @return the JVM flag that patches the classes into a node
+     * @return the JVM flags that patch the classes into a node, one for each module that has such a class
      */
-    public static String compileToJvmFlag(Path home, Path folder, String bug) throws IOException {
-        Path classes = folder.toAbsolutePath();
+    public static String compileToJvmFlags(Path home, Path folder, String bug) throws IOException {
+        Set<String> flags = new TreeSet<>();
         for (Map.Entry<String, byte[]> type :
                 new PlantedBugRunner(home, 1, System.out).classes(bug).entrySet()) {
-            Path file = classes.resolve(type.getKey().replace('.', '/') + ".class");
-            Files.createDirectories(file.getParent());
-            Files.write(file, type.getValue());
+            Path name = Path.of(type.getKey().replace('.', '/') + ".class");
+            boolean isInCore =
+                    Files.isDirectory(home.resolve("raft-core/src/main/java").resolve(name.getParent()));
+            String module = isInCore ? "dev.huck.raft.core" : "dev.huck.raft.runtime";
+            Path classes = folder.toAbsolutePath().resolve(module);
+            Files.createDirectories(classes.resolve(name).getParent());
+            Files.write(classes.resolve(name), type.getValue());
+            flags.add("--patch-module=" + module + "=" + classes);
         }
-        return "--patch-module=dev.huck.raft.core=" + classes;
+        return String.join(" ", flags);
     }
 }

@@ -107,7 +107,7 @@ final class ReplicaFolders {
                             folder.machines(requireKind(identity)),
                             node.resources(),
                             new ReplicaContext(identity.group()),
-                            unclaimedIn));
+                            unclaimedIn == null ? null : ReplicaSetup.KnownGroup.of(unclaimedIn)));
             if (replica == null) {
                 return null;
             }

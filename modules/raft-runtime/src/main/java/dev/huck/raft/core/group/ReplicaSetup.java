@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param options name no cluster to join: the founder creates the group, and other replicas wait for an invitation
  * @param machine creates the group's state machines
  * @param group connects the replica's server to its node
- * @param unclaimedIn the group's record if the directory shows that the replica has never been a member; otherwise null
+ * @param unclaimedIn the group if the directory shows that the replica has never been a member; otherwise null
  */
 public record ReplicaSetup(
         NodeEnvironment environment,
@@ -24,4 +24,17 @@ public record ReplicaSetup(
         Supplier<? extends Machine> machine,
         ProcessResources node,
         GroupContext group,
-        @Nullable GroupRecord unclaimedIn) {}
+        @Nullable KnownGroup unclaimedIn) {
+
+    /**
+     * What the directory knows of a group.
+     *
+     * @param clusterId 0 until the founder has claimed one
+     * @param term the term of the last leader that has reported to the directory
+     */
+    public record KnownGroup(long id, long clusterId, long term) {
+        static KnownGroup of(GroupRecord record) {
+            return new KnownGroup(record.id(), record.clusterId(), record.leader().term());
+        }
+    }
+}

@@ -24,19 +24,27 @@ import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.api.spi.Session;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.engine.ReplicatedMachine;
+import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.group.GroupEngine;
 import dev.huck.raft.core.group.GroupHost;
 import dev.huck.raft.core.group.GroupMonitor;
 import dev.huck.raft.core.group.GroupNode;
+import dev.huck.raft.core.group.ReplicaSetup;
 import dev.huck.raft.core.group.RunningReplica;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.group.RedisClusterNode;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.EmergencyHeapReserve;
 import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.platform.jvm.ProductionEnvironment;
+import dev.huck.raft.core.platform.jvm.Slf4jProviderCheck;
 import dev.huck.raft.core.platform.jvm.VersionHold;
 import dev.huck.raft.core.platform.logging.AuditLog;
 import dev.huck.raft.core.platform.logging.EngineLogger;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.command.MembershipStepSyntax;
 import dev.huck.raft.core.server.command.ReadinessCheck;
@@ -58,6 +66,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The part of a node's API and failure handling that is the same for every engine. An engine's subclass starts and
@@ -94,7 +103,49 @@ public abstract class AbstractNode implements Node, Gateway {
     /** The node's other groups. A replica of such a group never starts its own instance. */
     private final GroupHost groupHost = new GroupHost();
 
-    protected AbstractNode() {}
+    private final ProcessResources host;
+    private final ClientServingComponents clients;
+
+    /** The steps with which an engine opens a node. */
+    protected interface Opener {
+        AbstractNode open(NodeEnvironment environment) throws IOException;
+    }
+
+    /** Locks the directory that the options name, and opens a node with real threads, clocks and files in it. */
+    protected static Node openInProduction(Options options, Opener opener) {
+        Slf4jProviderCheck.check(LoggerFactory.getILoggerFactory(), System.err);
+        CompletableFuture<AbstractNode> opened = new CompletableFuture<>();
+        ProductionEnvironment environment = new ProductionEnvironment(options, failureHandler(opened));
+        try {
+            AbstractNode node = opener.open(environment);
+            opened.complete(node);
+            return node;
+        } catch (IOException e) {
+            throw IoErrors.storageFailed(e);
+        } finally {
+            if (!opened.isDone()) {
+                environment.close();
+            }
+        }
+    }
+
+    /**
+     * Creates the parts that serve clients. They begin when the subclass opens the state machine.
+     *
+     * @param replica the setup of a replica of another group; null for a node with its default group
+     */
+    @SuppressWarnings("this-escape") // no client reaches the node before the subclass opens the state machine
+    protected AbstractNode(
+            EngineResources resources,
+            SnapshotStore snapshots,
+            @Nullable ReplicaSetup replica,
+            String nodeId,
+            long storeId) {
+        this.host = resources.newHost(replica);
+        this.clients = new ClientServingComponents(
+                host, resources.machines(), snapshots, this::shutdown, replica == null ? groupHost : replica.group());
+        clients.acceptClientsWhileLoading(this, nodeId, storeId);
+    }
 
     /** Returns the host of the node's other groups. */
     protected final GroupHost groupHost() {
@@ -162,12 +213,34 @@ public abstract class AbstractNode implements Node, Gateway {
         return new AuditedGroups(clients().context().group().groups());
     }
 
-    protected abstract ProcessResources host();
+    protected final ProcessResources host() {
+        return host;
+    }
 
-    protected abstract ClientServingComponents clients();
+    protected final ClientServingComponents clients() {
+        return clients;
+    }
+
+    /** Loads the state machine, for an engine that can send nothing but log entries. */
+    protected final ReplicatedMachine openMachine(Replicator replicator, ClusterAdmin cluster, long storeId) {
+        return clients.openWithoutDigests(replicator, cluster, storeId);
+    }
+
+    /** Whether clients can connect, but {@link #startClients} has not been called yet. Thread-safe. */
+    protected final boolean isStarting() {
+        return clients.isStarting();
+    }
+
+    /** Starts serving all commands, once the engine exists. */
+    protected final void startClients() {
+        clients.start(this);
+    }
 
     /** Returns the engine's cluster. Not called while the node is starting. */
     protected abstract ClusterAdmin cluster();
+
+    /** Whether this node leads its group. Not called while the node is starting. */
+    protected abstract boolean isLeader();
 
     private ClusterAdmin currentCluster() {
         NodeStatus starting = clients().startupStatus();
@@ -180,7 +253,13 @@ public abstract class AbstractNode implements Node, Gateway {
      *
      * @return {@link #closed()}
      */
-    public abstract CompletionStage<Void> shutdown();
+    public final CompletionStage<Void> shutdown() {
+        clients.runWhenStarted(this::stopGracefully);
+        return closed;
+    }
+
+    /** Does the work of {@link #shutdown} in a node that has started. Any thread may call it, any number of times. */
+    protected abstract void stopGracefully();
 
     /**
      * Stops the node at once after a failure, without acknowledging anything more. Any thread may call this method, any
@@ -235,6 +314,17 @@ public abstract class AbstractNode implements Node, Gateway {
     @Override
     public Node node() {
         return this;
+    }
+
+    @Override
+    public boolean leads() {
+        return !isStarting() && (isLeader() || groupHost.isSharded());
+    }
+
+    @Override
+    public boolean isMasterAt(int clusterPortIndex) {
+        RedisClusterNode own = groupHost.clusterNodeAt(clusterPortIndex);
+        return own == null ? leads() : own.isMaster(groupHost.directory());
     }
 
     @Override
@@ -447,7 +537,7 @@ public abstract class AbstractNode implements Node, Gateway {
      * delivered once the node exists.
      */
     @SuppressWarnings("FutureReturnValueIgnored") // no caller needs the resulting future
-    public static Consumer<Throwable> failureHandler(CompletableFuture<? extends AbstractNode> opened) {
+    private static Consumer<Throwable> failureHandler(CompletableFuture<AbstractNode> opened) {
         // Even querying a future allocates memory, and a future would swallow an exception that the node throws.
         AtomicReference<@Nullable AbstractNode> known = new AtomicReference<>();
         opened.thenAccept(known::set);

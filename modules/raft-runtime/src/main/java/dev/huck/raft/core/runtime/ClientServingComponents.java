@@ -119,13 +119,13 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
      *
      * @param gateway the node; it must not use its engine while it {@linkplain #isStarting is starting}
      */
-    public void acceptClientsWhileLoading(Gateway gateway, String nodeId, long storeId) {
+    void acceptClientsWhileLoading(Gateway gateway, String nodeId, long storeId) {
         NodeStatus status = StartingClusterAdmin.startupStatus(nodeId, storeId, Role.FOLLOWER);
         boot = runner -> runner.boot(status, () -> host.transport().start(gateway));
     }
 
     /** Whether the transport has been started, but {@link #start} has not been called yet. Thread-safe. */
-    public boolean isStarting() {
+    boolean isStarting() {
         return runner().startup().isStarting();
     }
 
@@ -142,7 +142,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
     }
 
     /** Starts serving all commands, once the engine exists. */
-    public void start(Gateway gateway) {
+    void start(Gateway gateway) {
         if (isStarting()) {
             runner().startup().finish();
         } else {
@@ -190,7 +190,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
     }
 
     /** Runs a task at once, or after {@link #start} if the node {@linkplain #isStarting is starting}. Thread-safe. */
-    public void runWhenStarted(Runnable task) {
+    void runWhenStarted(Runnable task) {
         if (isStarting()) {
             runner().execute(task);
         } else {

@@ -1,16 +1,17 @@
 package dev.huck.raft.core.runtime;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.backup.BackupSource;
 import dev.huck.raft.core.backup.RestoreInput;
 import dev.huck.raft.core.group.ReplicaSetup;
+import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
+import dev.huck.raft.core.model.cluster.VersionLimit;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
-import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.jvm.ReadOnlyDisk;
 import dev.huck.raft.core.platform.storage.BackupFile;
@@ -36,11 +37,6 @@ public record EngineResources(
         return new EngineResources(environment, options, transport, MachineSource.open(supplier, environment));
     }
 
-    /** Returns the error of a start whose storage has failed. */
-    public static HuckException storageFailed(IOException cause) {
-        return IoErrors.storageFailed(cause);
-    }
-
     /** Verifies a snapshot file of another node, and adds a copy to the snapshots. */
     public static SnapshotStore.SnapshotInfo importSnapshot(Path path, SnapshotStore to) throws IOException {
         try (Disk.File file = ReadOnlyDisk.openFile(path)) {
@@ -51,6 +47,14 @@ public record EngineResources(
     /** Refuses a state on disk that has data, for a directory that has no node yet. */
     public void requireNoState() {
         Optional.ofNullable(machines.disk()).ifPresent(DiskStateKeeper::requireNoState);
+    }
+
+    /** Deletes the snapshots of an earlier run, which are useless without that run's log. */
+    public void deleteSnapshots() throws IOException {
+        Disk disk = environment.disk();
+        for (String snapshot : disk.list("snapshots")) {
+            disk.delete(snapshot);
+        }
     }
 
     /** Makes a state on disk agree with the snapshots; see {@link DiskStateKeeper#recover}. */
@@ -88,8 +92,21 @@ public record EngineResources(
         return machine.afterBackup();
     }
 
+    /**
+     * Returns the versions of this member if it founds its group.
+     *
+     * @param replica null for the default group
+     */
+    public SupportedVersions versionsOfFounder(@Nullable ReplicaSetup replica, VersionRange program) {
+        VersionLimit limit = environment.versionLimit();
+        if (replica != null) {
+            limit = replica.node().hold().limitOfFounder(limit, environment.replica(), program);
+        }
+        return limit.ofFounder(options.protocolMax(), program);
+    }
+
     /** Creates the resources of a node or, if a setup is given, of its replica of a further group. */
-    public ProcessResources newHost(@Nullable ReplicaSetup replica) {
+    ProcessResources newHost(@Nullable ReplicaSetup replica) {
         return replica == null
                 ? ProcessResources.of(environment, options, transport)
                 : replica.node().forReplica(environment, options, transport);

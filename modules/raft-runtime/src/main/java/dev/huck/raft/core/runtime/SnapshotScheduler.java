@@ -3,17 +3,25 @@ package dev.huck.raft.core.runtime;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.engine.ReplicatedMachine;
+import dev.huck.raft.core.platform.jvm.CompactableLog;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Decides when the state machine takes a snapshot, for an engine whose log does not request snapshots itself.
- * Thread-safe.
+ * Decides when the state machine takes a snapshot, for an engine whose log does not request snapshots itself, and is
+ * purged up to the newest snapshot. Also reports the size of that log to the node's disk budget. Thread-safe.
  */
 public final class SnapshotScheduler {
+    /** About what an engine adds to an entry in its log. */
+    private static final long RECORD_OVERHEAD_BYTES = 80;
+
+    private final ProcessResources host;
     private final LongSupplier intervalBytes;
     private final ReplicatedMachine machine;
     private List<CompletableFuture<Long>> pendingRequests = new ArrayList<>();
@@ -28,9 +36,39 @@ public final class SnapshotScheduler {
      *
      * @param intervalBytes supplies the number of bytes by which the log may grow between two snapshots
      */
-    public SnapshotScheduler(LongSupplier intervalBytes, ReplicatedMachine machine) {
+    public SnapshotScheduler(ProcessResources host, LongSupplier intervalBytes, ReplicatedMachine machine) {
+        this.host = host;
         this.intervalBytes = intervalBytes;
         this.machine = machine;
+    }
+
+    /**
+     * Takes a snapshot ahead of its interval whenever the node's disk budget asks for that.
+     *
+     * @param purge runs on the thread for files after each such snapshot, with the log's size in bytes before it
+     */
+    public void compactOnRequest(SnapshotStore files, LongConsumer purge) {
+        CompactableLog log = new CompactableLog() {
+            @Override
+            public long appliedIndex() {
+                return machine.appliedIndex();
+            }
+
+            @Override
+            public boolean isStateOnDisk() {
+                return machine.isOnDisk();
+            }
+
+            @Override
+            public void compact(boolean isUrgent, Runnable then) {
+                long logBytes = host.disk().logBytes();
+                persist(() -> host.files().execute(() -> {
+                    purge.accept(logBytes);
+                    then.run();
+                }));
+            }
+        };
+        host.disk().attach(log, files);
     }
 
     /** Records the growth of the log in bytes, and starts a snapshot if the threshold is reached. */
@@ -39,6 +77,7 @@ public final class SnapshotScheduler {
         if (bytes >= intervalBytes.getAsLong()) {
             persist();
         }
+        host.disk().onLogGrown(by + RECORD_OVERHEAD_BYTES);
     }
 
     /** Starts a snapshot, or a marker of a state on disk, unless one is being saved. */
@@ -51,7 +90,7 @@ public final class SnapshotScheduler {
     }
 
     /** Like {@link #persist()}, and runs a task, which must not block, once the snapshot is saved or abandoned. */
-    public synchronized void persist(Runnable then) {
+    private synchronized void persist(Runnable then) {
         afterSaving.add(then);
         persist();
     }
@@ -74,6 +113,8 @@ public final class SnapshotScheduler {
 
     /** Completes the pending snapshot requests after a snapshot was saved. */
     public void saved(LogPosition position) {
+        host.disk().setLogBytes(host.disk().bytesSinceSnapshot());
+        host.metrics().add("snapshots_taken", 1);
         end().forEach(each -> each.complete(position.index()));
     }
 

@@ -69,6 +69,7 @@ public final class CommandProcessingFixture {
     private final EventThread machineThread;
     public final Disk disk;
     public final SnapshotStore snapshots;
+    public final ProcessResources host;
     public final BuiltInCommands builtIns;
     public final StateMachineRunner machines;
     public final ServerWiring wiring;
@@ -157,7 +158,7 @@ public final class CommandProcessingFixture {
             }
         };
         ClientCounters counters = new ClientCounters(env.nanoTime(), Map::of);
-        ProcessResources host = new ProcessResources(
+        host = new ProcessResources(
                 env,
                 options,
                 transport,

@@ -16,7 +16,6 @@ import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.group.GroupDirectory;
-import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.logging.EngineLogger;
@@ -185,13 +184,6 @@ public final class NodeStartup {
                     keep + 1,
                     store.last().index());
             store.truncateSuffix(keep + 1);
-        }
-    }
-
-    /** Deletes the snapshots of an earlier run, which are useless without that run's log. */
-    public static void deleteSnapshots(Disk disk) throws IOException {
-        for (String snapshot : disk.list("snapshots")) {
-            disk.delete(snapshot);
         }
     }
 

@@ -14,6 +14,7 @@ import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.runtime.SnapshotScheduler;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,9 +39,9 @@ final class SingleNodeReplicator implements Replicator, ClusterAdmin {
         this.environment = environment;
     }
 
-    void serve(ReplicatedMachine replicated) {
+    void serve(ProcessResources host, ReplicatedMachine replicated) {
         machine = replicated;
-        snapshots = new SnapshotScheduler(() -> Long.MAX_VALUE, replicated);
+        snapshots = new SnapshotScheduler(host, () -> Long.MAX_VALUE, replicated);
         replicated.start(0);
     }
 

@@ -53,15 +53,12 @@ public final class SoloNode implements AutoCloseable {
                                 + " has a snapshot, but the log of a solo node starts empty: use an empty directory",
                         null);
             }
-            opened = ClientServingComponents.withEmptyLog(
-                    ProcessResources.of(environment, OPTIONS, new NoOpTransport()),
-                    machines,
-                    snapshots,
-                    this::closeInBackground);
+            ProcessResources host = ProcessResources.of(environment, OPTIONS, new NoOpTransport());
+            opened = ClientServingComponents.withEmptyLog(host, machines, snapshots, this::closeInBackground);
             clients = opened;
             SingleNodeReplicator log = new SingleNodeReplicator(environment);
             machine = clients.openWithoutDigests(log, log, 1);
-            log.serve(machine);
+            log.serve(host, machine);
         } catch (IOException | RuntimeException e) {
             environment.close();
             if (opened != null) {

@@ -5,6 +5,7 @@ import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
 import dev.huck.raft.core.platform.env.ClusterClock;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
@@ -145,6 +146,20 @@ public record ProcessResources(
         });
         all.putAll(own);
         return all;
+    }
+
+    /**
+     * Returns the versions that this member may offer now: those within its limit, and no newer version of its program
+     * before the node has replayed its logs.
+     *
+     * @param announced the versions that the member has offered before, which it does not withdraw
+     */
+    public SupportedVersions versionsToOffer(SupportedVersions supported, SupportedVersions announced) {
+        SupportedVersions all = environment
+                .versionLimit()
+                .atLeast(announced.protocolMax(), announced.machineMax())
+                .apply(supported);
+        return replay.isComplete() ? all : all.withMachineUpTo(announced.machineMax());
     }
 
     /** Closes the port and stops the monitors, once every group has stopped. The other threads keep running. */
