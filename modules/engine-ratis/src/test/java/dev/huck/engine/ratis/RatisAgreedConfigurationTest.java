@@ -32,7 +32,7 @@ class RatisAgreedConfigurationTest {
                 (proxy, method, role) ->
                         role[0] == RaftPeerRole.FOLLOWER ? List.of(SELF.peer(false), OTHER.peer(false)) : List.of());
         return new RatisAgreedConfiguration(
-                        Options.builder().build(), 1, PROGRAM, (supported, announced) -> supported, PROGRAM::newest, agreed)
+                        Options.builder().build(), 1, PROGRAM, (all, announced) -> all, PROGRAM::newest, agreed)
                 .nextConfiguration(peers, reports, isChanging);
     }
 

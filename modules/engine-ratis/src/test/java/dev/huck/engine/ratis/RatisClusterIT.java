@@ -73,13 +73,13 @@ class RatisClusterIT {
     }
 
     /**
-     * Returns this test's class path as absolute paths. Huck's log stores are left out, so that Ratis is the only
-     * usable engine.
+     * Returns this test's class path as absolute paths. Huck's own engine and its log stores are left out, as in a
+     * program that depends only on engine-ratis.
      */
     private static String classPath() {
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .map(path -> Path.of(path).toAbsolutePath().toString())
-                .filter(path -> !path.matches(".*/log-(segment|lmdb|chronicle)/.*"))
+                .filter(path -> !path.matches(".*/(raft-core|log-segment|log-lmdb|log-chronicle)/.*"))
                 .collect(Collectors.joining(File.pathSeparator));
     }
 

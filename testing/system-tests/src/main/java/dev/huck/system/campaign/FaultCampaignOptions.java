@@ -50,7 +50,7 @@ public final class FaultCampaignOptions {
         return planted == null ? "" : " planted=" + planted;
     }
 
-    /** Returns {@code flags}, plus the JVM flag that loads the planted bug, which is compiled below {@code folder}. */
+    /** Returns {@code flags}, plus the JVM flags that load the planted bug, which is compiled below {@code folder}. */
     public String withPlantedBug(String flags, Path folder) throws IOException {
         return planted == null
                 ? flags
