@@ -72,7 +72,7 @@ final class OnDemandSnapshots {
     /** Whether a follower is joining, and must not replay earlier entries; see {@link ReplicatedMachine#needsSnapshotToJoin}. */
     boolean needsFreshSnapshot(FollowerInfo follower) {
         Configuration configuration = agreed.configuration();
-        return machine.needsSnapshotToJoin()
+        return machine.program().needsSnapshotToJoin()
                 && !configuration.members().isEmpty()
                 && configuration.member(RatisMemberId.of(follower.getId()).store()) == null;
     }
@@ -84,7 +84,7 @@ final class OnDemandSnapshots {
 
     /** Returns a snapshot with data of the version in use that the log continues; null until one has been written. */
     synchronized @Nullable SnapshotInfo snapshotFor(FollowerInfo follower) {
-        if (machine.isOnDisk()) {
+        if (machine.program().isOnDisk()) {
             catchingUp.put(follower.getId(), follower);
         }
         SnapshotStore.SnapshotInfo saved = files.newest();

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -155,20 +156,20 @@ final class RatisNode extends AbstractNode {
         RatisMemberId name = identity.name();
         this.replication = new RatisReplicator(environment, options, this::fail, this::onLeaderElected);
         this.members = new RatisClusterAdmin(host(), identity, snapshots);
-        this.machine = openMachine(replication, members, name.store());
+        this.machine = openMachine(replication, members, replication.traits(name.store()));
         SnapshotStore.SnapshotInfo newest = snapshots.newest();
         this.agreed = new RatisAgreedConfiguration(
                 options,
                 name.store(),
-                machine.versions(),
+                machine.program().versions(),
                 host()::versionsToOffer,
                 () -> resources
-                        .versionsOfFounder(parent == null ? null : parent.setup(), machine.versions())
+                        .versionsOfFounder(parent == null ? null : parent.setup(), machine.program().versions())
                         .machineMax(),
                 newest == null ? Configuration.EMPTY : newest.configuration());
         RatisSnapshotStorage links = new RatisSnapshotStorage(snapshots, options.directory());
         OnDemandSnapshots onDemand = new OnDemandSnapshots(host(), snapshots, links, machine, agreed);
-        ProgramSummary program = ProgramSummary.of(options, machine.commands());
+        ProgramSummary program = ProgramSummary.of(options, machine.program().commands());
         PeerRequestHandler requests = new PeerRequestHandler(
                 transport,
                 frame -> groupHost().received(frame, sender -> {}),
@@ -260,7 +261,7 @@ final class RatisNode extends AbstractNode {
 
     private void closeAfterFailedStart() throws IOException {
         closing.set(true);
-        closeMachine();
+        closeMachine(OptionalLong.empty());
         changes.close();
         try {
             closeRatis();
@@ -295,7 +296,7 @@ final class RatisNode extends AbstractNode {
 
     @Override
     protected boolean isLeader() {
-        return replication.isLeader();
+        return ratis.isLeaderReady();
     }
 
     @Override
@@ -331,16 +332,17 @@ final class RatisNode extends AbstractNode {
         members.markStopping();
         try {
             CompletableFuture<Void> groupsStopped = new CompletableFuture<>();
+            OptionalLong logBase = OptionalLong.empty();
             try {
                 stopGroups(problem == null, () -> groupsStopped.complete(null));
                 if (problem == null) {
                     await(groupsStopped, GROUP_STOP_TIMEOUT_SECONDS);
                     handOverAndDrain();
-                    machine.saveWhenClosed(Long.MAX_VALUE); // Ratis purges the log up to the newest snapshot.
+                    logBase = OptionalLong.of(Long.MAX_VALUE); // Ratis purges the log up to the newest snapshot.
                 }
             } finally {
                 replication.stop();
-                closeMachine();
+                closeMachine(logBase);
             }
             await(groupsStopped, GROUP_STOP_TIMEOUT_SECONDS);
             members.markStopped();
@@ -382,13 +384,13 @@ final class RatisNode extends AbstractNode {
     }
 
     /** Closes the state machine, and with it a state on disk. The thread of a starting node runs no task yet. */
-    private void closeMachine() {
+    private void closeMachine(OptionalLong logBase) {
         applier.stopDelivery();
         CompletableFuture<Void> ended = new CompletableFuture<>();
-        machine.close(() -> ended.complete(null));
+        machine.close(logBase, () -> ended.complete(null));
         if (!isStarting()) {
             await(ended.copy(), CLOSE_TIMEOUT_SECONDS);
-            if (machine.isSavingAtClose()) {
+            if (machine.activity().isSavingAtClose()) {
                 await(ended, ReplicatedMachine.SAVE_AT_CLOSE_SECONDS - CLOSE_TIMEOUT_SECONDS);
             }
         }
@@ -413,7 +415,7 @@ final class RatisNode extends AbstractNode {
                 .join());
         host().transport().stopClients();
         long end = System.nanoTime() + options.electionTimeoutMax().toNanos();
-        while ((!replication.isIdle() || machine.hasPendingDeliveryAcks() || hasUnappliedEntries())
+        while ((!replication.isIdle() || !machine.activity().isIdle() || hasUnappliedEntries())
                 && System.nanoTime() - end < 0) {
             LockSupport.parkNanos(DRAIN_POLL_NANOS);
         }
@@ -421,7 +423,7 @@ final class RatisNode extends AbstractNode {
 
     /** An entry that this node has stored may be acknowledged, and the next program should not be the first to execute it here. */
     private boolean hasUnappliedEntries() {
-        return machine.isReplayVerified()
+        return machine.program().isReplayVerified()
                 && status().leader().isPresent()
                 && machine.appliedIndex() < ratis.lastIndex();
     }

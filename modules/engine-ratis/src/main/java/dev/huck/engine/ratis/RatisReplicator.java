@@ -4,11 +4,14 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.engine.ClientRequest;
-import dev.huck.raft.core.engine.ReplicationErrors;
+import dev.huck.raft.core.engine.EngineTraits;
+import dev.huck.raft.core.engine.Proposal;
+import dev.huck.raft.core.engine.ReplicationState;
 import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.engine.RequestContext;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.env.BatchingQueue;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
@@ -43,6 +46,17 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
     private @Nullable RatisComponents parts;
     private @Nullable RatisWriteProposer proposals;
     private @Nullable ReadIndexBatcher reads;
+
+    /** A configuration without members, which gives the server this node's timeouts. */
+    private final Configuration timeouts;
+
+    private volatile @Nullable KnownLeader lastLeader;
+
+    /** Whether this node leaves writes to the leader during the current batch. */
+    private boolean isRedirecting;
+
+    private record KnownLeader(RaftPeerId id, long store) {}
+
     /** The first command of a cluster that was restored from a backup; null if there is none, or the log has it. */
     private volatile @Nullable Command afterBackup;
     /** Whether this node has started from a restored backup. */
@@ -68,6 +82,7 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
         this.environment = environment;
         this.options = options;
         this.failed = failed;
+        this.timeouts = new Configuration(0, List.of(), Configuration.Settings.of(options));
         // A proposal may wait for Ratis's log, so a replica takes its thread from the pool for logs.
         this.thread = environment.newThread(environment.replica() == null ? "ratis" : "log");
         this.inbox = new BatchingQueue<>(thread, MAX_TASKS_PER_BATCH, this::runBatch);
@@ -75,13 +90,12 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
 
     /** Supplies the components that are created after this object. Called before Ratis starts. */
     void wire(RatisComponents all, @Nullable Command first) {
-        long request = options.requestTimeout().toNanos();
         long answer = options.electionTimeoutMax().toNanos();
         parts = all;
         afterBackup = first;
         isRestored = first != null;
-        proposals = new RatisWriteProposer(environment, thread, inbox::post, all.ratis(), all.machine(), request);
-        reads = new ReadIndexBatcher(environment, thread, inbox::post, all.ratis(), all.machine(), request, answer);
+        proposals = new RatisWriteProposer(environment, thread, inbox::post, all.ratis(), all.machine());
+        reads = new ReadIndexBatcher(environment, thread, inbox::post, all.ratis(), all.machine(), answer);
     }
 
     /** Returns a component that is null until the node is wired together; throws if it is still null. */
@@ -95,83 +109,90 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
             writeConfigurationIfChanged();
         }
         boolean isMember = requireWired(parts).agreed().isMember();
-        requireWired(proposals).send(isMember);
+        RatisDivision ratis = requireWired(parts).ratis();
+        isRedirecting = !options.forward() && ratis.leader() != null && !ratis.isLeader();
+        requireWired(proposals).check();
+        requireWired(parts).machine().process(stateOnEventLoop());
         // The founder of a restored group is alone until its configuration has followed the first command.
         if (isMember || !isRestored || requireWired(parts).ratis().memberCount() > 1) {
             requireWired(reads).send();
         }
+        requireWired(parts).machine().endBatch();
     }
 
-    // ---- clients' requests
+    /** Released builds dropped commands without raising the protocol, and their logs must replay to the same state. */
+    EngineTraits traits(long self) {
+        return new EngineTraits(self, new BatchExecutor(thread, inbox::post), false, true);
+    }
+
+    // ---- the server's requests
 
     @Override
-    public void submit(List<? extends ClientRequest> requests) {
-        inbox.post(() -> {
-            String leader = redirectAddress();
-            for (ClientRequest request : requests) {
-                if (request.term() != 0 && request.term() != leaderTerm()) {
-                    requireWired(parts).machine().fail(List.of(request), ReplicationErrors.LEADER_CHANGED);
-                } else if (leader != null && request.term() == 0 && (request.isWrite() || !options.followerReads())) {
-                    requireWired(parts).machine().fail(List.of(request), "TRY " + leader);
-                } else if (request.isWrite()) {
-                    requireWired(proposals).add(request);
-                } else {
-                    requireWired(reads).add(request);
-                }
-            }
-        });
+    public ReplicationState state() {
+        return state(false);
     }
 
-    /** Returns the leader's address if this node redirects clients there; otherwise null. */
-    private @Nullable String redirectAddress() {
-        RatisDivision server = requireWired(parts).ratis();
-        RaftPeerId leader = options.forward() ? null : server.leader();
-        return leader == null || server.isLeader()
-                ? null
-                : RatisMemberId.of(leader).address();
+    private ReplicationState stateOnEventLoop() {
+        RatisComponents wired = requireWired(parts);
+        return state(isRedirecting
+                || (requireWired(proposals).isIdle()
+                        && wired.agreed().isMember()
+                        && wired.ratis().leader() != null));
     }
 
-    @Override
-    public void requestCommitIndex() {
-        inbox.post(requireWired(reads)::refresh);
+    private ReplicationState state(boolean acceptsProposals) {
+        if (parts == null) {
+            return ReplicationState.withoutIndexes(false, 0, 0, 0, timeouts, false);
+        }
+        RatisDivision ratis = parts.ratis();
+        long leaderTerm = ratis.leaderTerm();
+        return ReplicationState.withoutIndexes(
+                ratis.isLeaderReady(),
+                leaderTerm,
+                leaderTerm == 0 ? ratis.term() : leaderTerm,
+                storeOf(ratis.leader()),
+                timeouts,
+                acceptsProposals);
     }
 
-    @Override
-    public boolean isLeader() {
-        return parts != null && parts.ratis().isLeaderReady();
-    }
-
-    @Override
-    public long leaderTerm() {
-        return parts == null ? 0 : parts.ratis().leaderTerm();
-    }
-
-    @Override
-    public boolean receivesEntries() {
-        return parts != null && parts.ratis().leader() != null;
-    }
-
-    /** Always true, because this engine never admits a read under a leader lease. */
-    @Override
-    public boolean isLeaseValid(long term) {
-        return true;
+    private long storeOf(@Nullable RaftPeerId leader) {
+        if (leader == null) {
+            return 0;
+        }
+        KnownLeader known = lastLeader;
+        if (known == null || !known.id.equals(leader)) {
+            known = new KnownLeader(leader, RatisMemberId.of(leader).store());
+            lastLeader = known;
+        }
+        return known.store;
     }
 
     @Override
-    public long leaderWaitNanos() {
-        return requireWired(parts).ratis().leader() == null
-                ? options.leaderPatience().toNanos()
-                : 0;
+    public ReplicationState propose(Proposal proposal) {
+        if (isRedirecting) {
+            requireWired(parts).machine().onFailed(proposal.context(), RequestContext.Failure.NOT_LEADER);
+        } else {
+            requireWired(proposals).propose(proposal);
+        }
+        // Only a redirecting node takes a second proposal in one batch.
+        return state(isRedirecting);
     }
 
     @Override
-    public long commitIndexTimeoutNanos() {
-        return options.electionTimeoutMin().toNanos();
+    public void readIndex(RequestContext context, boolean anywhere, long deadline) {
+        if (isRedirecting && !anywhere) {
+            requireWired(parts).machine().onFailed(context, RequestContext.Failure.NOT_LEADER);
+        } else {
+            requireWired(reads).add(context, deadline);
+        }
     }
 
     @Override
-    public long electionTimeoutMaxNanos() {
-        return options.electionTimeoutMax().toNanos();
+    public String notLeaderError() {
+        RaftPeerId leader = requireWired(parts).ratis().leader();
+        return leader == null
+                ? "CLUSTERDOWN no leader is known; nothing was done, try again"
+                : "TRY " + RatisMemberId.of(leader).address();
     }
 
     // ---- reports from the state machine
@@ -182,12 +203,11 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
     }
 
     @Override
-    public void machineFailed(Throwable cause, long index) {
-        LOG.error("the machine failed at index {} and is rebuilt from its last snapshot", index, cause);
+    public void machineFailed(@Nullable Throwable cause, long index) {
+        if (cause != null) {
+            LOG.error("the machine failed at index {} and is rebuilt from its last snapshot", index, cause);
+        }
     }
-
-    @Override
-    public void machineDistrusted() {}
 
     @Override
     public void machineRestarted(long appliedIndex, long restoreIndex) {
@@ -220,7 +240,7 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
     // ---- events of the log
 
     @Override
-    public ClientRequest @Nullable [] committed(LogEntry entry, @Nullable RatisProposalEnvelope proposed) {
+    public @Nullable RequestContext committed(LogEntry entry, @Nullable RatisProposalEnvelope proposed) {
         ClusterInvitationHandler founder = requireWired(parts).founder();
         if (founder != null) {
             founder.committed(entry);
@@ -232,13 +252,13 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
         } else if (afterBackup != null && LogEntryCodec.type(entry.payload()) == LogEntryCodec.COMMANDS) {
             afterBackup = null; // A crash came between that command and the configuration.
         }
-        ClientRequest[] requests = requireWired(proposals).committed(entry.term(), proposed);
+        RequestContext context = requireWired(proposals).committed(entry.term(), proposed);
         if (entry.term() != lastTerm) {
             lastTerm = entry.term();
             requireWired(proposals).onTermStarted(lastTerm);
         }
         requireWired(parts).snapshots().onLogGrown(entry.payload().length);
-        return requests;
+        return context;
     }
 
     @Override
@@ -315,13 +335,7 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
         ClusterInvitationHandler founder = wired.founder();
         return founder == null
                 ? "ERR that node belongs to a cluster with groups, and keeps its data"
-                : founder.invited(invitation, isLeader(), wired.ratis().memberCount());
-    }
-
-    /** Released builds dropped commands without raising the protocol, and their logs must replay to the same state. */
-    @Override
-    public boolean dropsCommandsAtAnyProtocol() {
-        return true;
+                : founder.invited(invitation, wired.ratis().isLeaderReady(), wired.ratis().memberCount());
     }
 
     /** Proposes a no-op entry, unless another proposal is in flight. Thread-safe. */
@@ -338,6 +352,7 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
 
     void stop() {
         inbox.post(() -> {
+            requireWired(parts).machine().stop();
             requireWired(proposals).stop();
             requireWired(reads).stop();
         });

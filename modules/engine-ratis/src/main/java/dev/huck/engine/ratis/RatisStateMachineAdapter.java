@@ -4,8 +4,8 @@ import static dev.huck.engine.ratis.RatisReplicator.requireWired;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.engine.ClientRequest;
 import dev.huck.raft.core.engine.ReplicatedMachine;
+import dev.huck.raft.core.engine.RequestContext;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
@@ -78,9 +78,10 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
          *
          * @param entry the entry as the state machine receives it
          * @param proposed the proposal stored in Ratis's log; null for an internal entry of Ratis
-         * @return the requests of this node's clients that the entry carries; null if there are none
+         * @return the context of this node's proposal; null for any other entry
          */
-        ClientRequest @Nullable [] committed(LogEntry entry, @Nullable RatisProposalEnvelope proposed);
+        @Nullable
+        RequestContext committed(LogEntry entry, @Nullable RatisProposalEnvelope proposed);
 
         /**
          * Called before Ratis opens the log; throws to refuse the start.
@@ -123,7 +124,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
     /** Sets the state machine that receives committed entries. Called before Ratis starts. */
     synchronized void setMachine(ReplicatedMachine to, OnDemandSnapshots itsSnapshots) {
         machine = to;
-        isOnDisk = to.isOnDisk();
+        isOnDisk = to.program().isOnDisk();
         onDemandSnapshots = itsSnapshots;
         SnapshotStore.SnapshotInfo newest = files.newest();
         lastDelivered = newest == null ? LogPosition.START : newest.position();
@@ -213,11 +214,11 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
         awaitMachine();
         RatisProposalEnvelope envelope = envelope(entry);
         LogEntry next = toHuckEntry(entry, envelope);
-        ClientRequest[] requests = events.committed(next, envelope);
+        RequestContext context = events.committed(next, envelope);
         unappliedBytes += next.payload().length;
         lastDelivered = new LogPosition(next.index(), next.term());
         if (!closed) {
-            requireWired(machine).apply(List.of(next), Collections.singletonList(requests));
+            requireWired(machine).apply(List.of(next), Collections.singletonList(context));
         }
     }
 
@@ -279,7 +280,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
             requireWired(machine)
                     .apply(
                             List.of(toHuckEntry(entry, envelope(entry))),
-                            Collections.<ClientRequest @Nullable []>singletonList(null));
+                            Collections.<@Nullable RequestContext>singletonList(null));
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.huck.engine.ratis;
 
-import dev.huck.raft.core.engine.ClientRequest;
 import dev.huck.raft.core.engine.ReplicatedMachine;
+import dev.huck.raft.core.engine.RequestContext;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import java.util.ArrayList;
@@ -15,24 +15,19 @@ import java.util.function.Consumer;
  */
 final class ReadIndexBatcher {
     private static final long RETRY_NANOS = 20_000_000L;
-    private static final String TIMEOUT_ERROR =
-            "CLUSTERDOWN leadership could not be confirmed in time; nothing was read";
-
+    
     private final NodeEnvironment environment;
     private final EventThread thread;
     private final Consumer<Runnable> eventLoop;
     private final RatisDivision ratis;
     private final ReplicatedMachine machine;
-    private final long requestNanos;
     private final long roundTimeoutNanos;
     private List<QueuedRead> waiting = new ArrayList<>();
-    /** Whether the state machine has asked how up to date its state is. */
-    private boolean refreshWanted;
 
     private long round;
     private boolean inFlight;
 
-    private record QueuedRead(ClientRequest request, long deadline) {}
+    private record QueuedRead(RequestContext context, long deadline) {}
 
     ReadIndexBatcher(
             NodeEnvironment environment,
@@ -40,23 +35,17 @@ final class ReadIndexBatcher {
             Consumer<Runnable> eventLoop,
             RatisDivision ratis,
             ReplicatedMachine machine,
-            long requestNanos,
             long roundTimeoutNanos) {
         this.environment = environment;
         this.thread = thread;
         this.eventLoop = eventLoop;
         this.ratis = ratis;
         this.machine = machine;
-        this.requestNanos = requestNanos;
         this.roundTimeoutNanos = roundTimeoutNanos;
     }
 
-    void add(ClientRequest read) {
-        waiting.add(new QueuedRead(read, environment.nanoTime() + requestNanos));
-    }
-
-    void refresh() {
-        refreshWanted = true;
+    void add(RequestContext context, long deadline) {
+        waiting.add(new QueuedRead(context, deadline));
     }
 
     boolean isIdle() {
@@ -66,16 +55,13 @@ final class ReadIndexBatcher {
     /** Proposes the no-op entry of the next round, unless one is in flight. */
     @SuppressWarnings("FutureReturnValueIgnored") // The callback handles the result.
     void send() {
-        if (inFlight || (waiting.isEmpty() && !refreshWanted)) {
+        if (inFlight || waiting.isEmpty()) {
             return;
         }
         inFlight = true;
-        long now = environment.nanoTime();
         long number = ++round;
         List<QueuedRead> asked = waiting;
         waiting = new ArrayList<>();
-        boolean refresh = refreshWanted;
-        refreshWanted = false;
         ratis.commitNoOp()
                 .whenComplete((index, failure) -> eventLoop.accept(() -> {
                     if (number != round || !inFlight) {
@@ -83,11 +69,7 @@ final class ReadIndexBatcher {
                     }
                     if (failure == null) {
                         inFlight = false;
-                        machine.readReady(
-                                asked.stream().map(QueuedRead::request).toList(), index, 0);
-                        if (refresh) {
-                            machine.onCommitIndexConfirmed(index, now);
-                        }
+                        asked.forEach(each -> machine.onReadIndex(each.context, index));
                     } else {
                         thread.schedule(RETRY_NANOS, () -> eventLoop.accept(() -> retryRound(number, asked)));
                     }
@@ -105,15 +87,11 @@ final class ReadIndexBatcher {
                 asked.stream().filter(each -> now - each.deadline > 0).toList();
         waiting.addAll(
                 0, asked.stream().filter(each -> now - each.deadline <= 0).toList());
-        if (!late.isEmpty()) {
-            machine.fail(late.stream().map(QueuedRead::request).toList(), TIMEOUT_ERROR);
-        }
+        late.forEach(each -> machine.onFailed(each.context, RequestContext.Failure.LOST));
     }
 
     void stop() {
-        machine.fail(
-                waiting.stream().map(QueuedRead::request).toList(),
-                "CLUSTERDOWN the node is stopping; nothing was read");
+        waiting.forEach(each -> machine.onFailed(each.context, RequestContext.Failure.LOST));
         waiting = new ArrayList<>();
     }
 }

@@ -162,13 +162,17 @@ final class LogReplicator {
             if (peer.mode == ReplicationMode.PROBE) {
                 sendProbe(peer);
             } else {
-                LogPosition previous = raft.log.knowsTerm(peer.match)
-                        ? new LogPosition(peer.match, raft.log.termAt(peer.match))
-                        : LogPosition.START;
-                sendAppend(peer, previous, List.of());
+                sendCommitIndex(peer);
             }
         }
         return round;
+    }
+
+    private void sendCommitIndex(PeerProgress peer) {
+        LogPosition previous = raft.log.knowsTerm(peer.match)
+                ? new LogPosition(peer.match, raft.log.termAt(peer.match))
+                : LogPosition.START;
+        sendAppend(peer, previous, List.of());
     }
 
     /** Returns the number of the newest heartbeat round. */
@@ -312,6 +316,18 @@ final class LogReplicator {
         followConfiguration();
         for (PeerProgress peer : peers) {
             flush(peer);
+            if (peer.mode == ReplicationMode.REPLICATE
+                    && peer.announced < Math.min(peer.awaited, Math.min(raft.commit, peer.match))) {
+                CoverageMark.COMMIT_ANNOUNCED_TO_ORIGIN.reach();
+                sendCommitIndex(peer);
+            }
+        }
+    }
+
+    void announceCommitsTo(long store) {
+        PeerProgress peer = progressOf(store);
+        if (peer != null) {
+            peer.awaited = raft.log.lastIndex();
         }
     }
 

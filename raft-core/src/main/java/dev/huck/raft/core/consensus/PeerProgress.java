@@ -53,6 +53,8 @@ final class PeerProgress {
     long acknowledged;
     /** The commit index that was last sent to the peer. */
     long announced;
+    /** The last entry with commands of the peer's own clients, which the peer answers when it learns of the commit. */
+    long awaited;
     /** The peer's recovery nonce, which is not zero while the peer is recovering. */
     long nonce;
 

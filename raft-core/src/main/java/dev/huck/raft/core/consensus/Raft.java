@@ -3,8 +3,8 @@ package dev.huck.raft.core.consensus;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Configuration.Settings;
+import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.ConfigurationHistory;
 import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.model.cluster.DataLossCause;
@@ -162,6 +162,13 @@ public final class Raft {
         }
         if (at - deadline() >= 0) {
             step(at, new RaftEvent.Tick());
+        }
+    }
+
+    /** Makes a leader tell a member without delay of each commit up to the last entry, because clients of that member wait for it. */
+    public void announceCommitsTo(long member) {
+        if (role instanceof Leader leading) {
+            leading.replication.announceCommitsTo(member);
         }
     }
 

@@ -256,7 +256,7 @@ public final class RaftNode extends AbstractNode {
         ReplicatedClientState replicated = clients().replicatedClients();
         return new NodeMemoryView(
                 host().budget().held(),
-                loop.forwardedBytesExceptNewest(),
+                clients().forwardedBytesExceptNewest(),
                 loop.messagesHeldBack(),
                 loop.deferredBytes(),
                 loop.arrivals().view(),

@@ -1,146 +1,61 @@
 package dev.huck.raft.core.engine;
 
 import dev.huck.raft.api.spi.LogPosition;
-import java.util.List;
+import dev.huck.raft.core.model.message.PeerMessage;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The interface through which the server hands client commands to the replication engine. Thread-safe; never blocks.
+ * The interface through which the server uses a replication engine. No method blocks. The methods that are not for the event loop are
+ * thread-safe.
  */
 public interface Replicator {
+    /** Returns the engine's state as of the end of the event loop's last batch. */
+    ReplicationState state();
 
     /**
-     * Submits a connection's writes, and its reads that need the leader's confirmation.
+     * Proposes an entry. Its context comes back in {@link ReplicatedMachine#apply} or {@link ReplicatedMachine#onFailed}. Event loop
+     * only, and only while the engine {@linkplain ReplicationState#acceptsProposals accepts proposals}.
      *
-     * @param requests the requests in the order of their connection; the list is not modified afterwards. Each request
-     *     is answered through the {@link ReplicatedMachine}
+     * @return the state after the proposal
      */
-    void submit(List<? extends ClientRequest> requests);
+    ReplicationState propose(Proposal proposal);
 
     /**
-     * Reports that the client of a forwarded command has disconnected, so that the leader cancels the command if it is
-     * blocked. Only an engine that {@link #forwards} commands has to implement this method.
+     * Asks for the index that a linearizable read must wait for. The context comes back in {@link ReplicatedMachine#onReadIndex} or
+     * {@link ReplicatedMachine#onFailed}. Event loop only.
      *
-     * @param request a blocking command
+     * @param anywhere whether a follower asks the leader, instead of failing the request
+     * @param deadline when the request fails, on the node's monotonic clock
      */
-    default void onClientLeft(ClientRequest request) {}
+    void readIndex(RequestContext context, boolean anywhere, long deadline);
+
+    /** Returns the error reply for a request that only the leader can handle. Event loop only. */
+    String notLeaderError();
 
     /**
-     * Whether this node's leader lease for the given term is still valid.
+     * Sends a message to another node's server, outside the log. The message may be lost or repeated. Only for an engine that
+     * {@linkplain EngineTraits#hasPeerMessages has such messages}.
      *
-     * @param term the term in which a read was admitted
-     * @return true if this node has been the leader without interruption since that term began and its lease has not
-     *     expired
+     * @param member the recipient's store id; 0 for whichever node listens at the address
+     * @param address the recipient's host:port; null for every known address of the member, which only the event loop may ask for
      */
-    boolean isLeaseValid(long term);
+    default void send(long member, @Nullable String address, PeerMessage message) {}
 
-    /** Whether this node believes that it is the leader. */
-    boolean isLeader();
-
-    /** Returns the term in which this node believes that it is the leader; 0 if it is not the leader. */
-    default long leaderTerm() {
-        return 0;
-    }
-
-    /**
-     * Whether every blocked command in the cluster arrived through a connection to this node, either directly or
-     * forwarded. This is true for a leader to which followers forward, but not for an engine in which each node
-     * proposes its own writes.
-     *
-     * @param term the term of the last applied entry
-     * @return true only if this node is the leader in that term
-     */
-    default boolean ownsAllBlockedCommands(long term) {
-        return false;
-    }
-
-    /** Whether this node will receive the log entries that complete the blocked commands that it has proposed. */
-    default boolean receivesEntries() {
-        return isLeader();
-    }
-
-    /** Whether this node is a follower that forwards its clients' commands to the leader. */
-    default boolean forwards() {
-        return false;
-    }
-
-    /** Whether this node is a follower that could forward a write to the leader, even if it redirects its clients. */
-    default boolean canForward() {
-        return forwards();
-    }
-
-    /**
-     * Returns how long a client's command should wait for a leader to be elected.
-     *
-     * @return the configured timeout in nanoseconds from the command's arrival; 0 if a leader is known, or if waiting
-     *     is pointless
-     */
-    long leaderWaitNanos();
-
-    /**
-     * Returns how long a read with a staleness bound waits for the leader's commit index.
-     *
-     * @return the cluster's minimum election timeout in nanoseconds, because waiting longer is pointless
-     */
-    long commitIndexTimeoutNanos();
-
-    /** Returns the longest election timeout in effect, also before the log has been replayed. Thread-safe. */
-    long electionTimeoutMaxNanos();
-
-    /** Asks the leader for its commit index. The answer, if any, arrives through {@link ReplicatedMachine#onCommitIndexConfirmed}. */
-    void requestCommitIndex();
-
-    /**
-     * Returns the index up to which an earlier process of this node may have applied entries that its log has lost.
-     *
-     * @return 0 if the log was complete at startup; {@link Long#MAX_VALUE} until the node has recovered
-     */
-    default long lastPossiblyLostIndex() {
-        return 0;
-    }
-
-    /** Whether the members drop a command that throws an {@link Error} even if the peer protocol in use is older. */
-    default boolean dropsCommandsAtAnyProtocol() {
-        return false;
-    }
-
-    /** Whether the caller runs on the engine's event loop, which every write needs. */
-    default boolean isOnEventLoop() {
-        return false;
-    }
-
-    /** Asks for {@link ReplicatedMachine#persistState}, as a grown log does, unless a snapshot is being taken. */
+    /** Asks for a snapshot that lets the log be compacted, as a grown log does, unless a snapshot is being taken. */
     default void requestPersist() {}
 
     // ---- notifications from the state machine
 
-    /**
-     * Reports that the state machine has applied more entries.
-     *
-     * @param index the index of the last applied entry
-     */
+    /** Reports the index of the last entry that the state machine has applied. */
     void applied(long index);
 
     /**
-     * Reports that the state machine is applying the first entry of a term, which cancels all blocked commands.
+     * Reports that the state can't be trusted. No entry is applied until {@link #machineRestarted} is called.
      *
-     * @param ranks the {@linkplain ClientRequest#rank ranks} with which the cancelled commands will be submitted again
+     * @param cause the exception that the state machine threw; null if the state is distrusted for another reason
+     * @param index the entry at which the exception was thrown; this entry does not count as applied
      */
-    default void onBlockedCommandsReleased(long term, List<Long> ranks) {}
-
-    /**
-     * Reports that the state machine has failed and its state can't be trusted. No entry is applied until
-     * {@link #machineRestarted} is called.
-     *
-     * @param cause the exception that the state machine threw
-     * @param index the index of the entry that failed; this entry does not count as applied
-     */
-    void machineFailed(Throwable cause, long index);
-
-    /**
-     * Reports that the state can't be trusted, although the state machine has not thrown an exception. No entry is
-     * applied until {@link #machineRestarted} is called.
-     */
-    void machineDistrusted();
+    void machineFailed(@Nullable Throwable cause, long index);
 
     /**
      * Reports that the state machine was rebuilt from the newest snapshot. The replicator must send the entries after
@@ -153,18 +68,14 @@ public interface Replicator {
     void machineRestarted(long appliedIndex, long requestedIndex);
 
     /**
-     * Reports that the state of this node differs from the state of other members. Never called with {@link NoOpStateDigestChannel}.
+     * Reports that the state of this node differs from the state of other members. Only for an engine with peer messages.
      *
      * @param divergence the first differing index, and the members involved
      * @param again whether this node's state machine was already rebuilt because of this divergence
      */
     default void diverged(StateDivergence divergence, boolean again) {}
 
-    /**
-     * Reports that a snapshot of the state machine is durable.
-     *
-     * @param position the last entry that the snapshot covers
-     */
+    /** Reports that a snapshot of the state machine is durable, and the last entry that it covers. */
     void snapshotSaved(LogPosition position);
 
     /**

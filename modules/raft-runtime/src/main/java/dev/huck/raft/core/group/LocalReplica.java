@@ -85,7 +85,7 @@ final class LocalReplica {
     }
 
     boolean isSavingAtClose() {
-        return opened != null && opened.replica().runner().isSavingAtClose();
+        return opened != null && opened.replica().runner().persistence().isSavingAtClose();
     }
 
     boolean hasClients() {

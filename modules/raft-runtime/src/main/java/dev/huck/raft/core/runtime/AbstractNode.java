@@ -24,6 +24,7 @@ import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.api.spi.Session;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.engine.EngineTraits;
 import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.group.GroupEngine;
@@ -221,9 +222,9 @@ public abstract class AbstractNode implements Node, Gateway {
         return clients;
     }
 
-    /** Loads the state machine, for an engine that can send nothing but log entries. */
-    protected final ReplicatedMachine openMachine(Replicator replicator, ClusterAdmin cluster, long storeId) {
-        return clients.openWithoutDigests(replicator, cluster, storeId);
+    /** Loads the state machine. */
+    protected final ReplicatedMachine openMachine(Replicator replicator, ClusterAdmin cluster, EngineTraits traits) {
+        return clients.open(replicator, cluster, traits);
     }
 
     /** Whether clients can connect, but {@link #startClients} has not been called yet. Thread-safe. */

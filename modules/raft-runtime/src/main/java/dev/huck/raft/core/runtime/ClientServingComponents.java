@@ -18,11 +18,10 @@ import dev.huck.raft.core.backup.BackupSetWriter;
 import dev.huck.raft.core.backup.Backups;
 import dev.huck.raft.core.backup.ScheduledBackups;
 import dev.huck.raft.core.engine.ClusterAdmin;
-import dev.huck.raft.core.engine.NoOpStateDigestChannel;
+import dev.huck.raft.core.engine.EngineTraits;
 import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.engine.ReplicatedMachineFactory;
 import dev.huck.raft.core.engine.Replicator;
-import dev.huck.raft.core.engine.StateDigestChannel;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
@@ -30,16 +29,20 @@ import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.storage.ProgressTracker.Progress;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.server.apply.EngineAccess;
+import dev.huck.raft.core.server.apply.ReplicatedServer;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.command.BuiltInCommands;
 import dev.huck.raft.core.server.connection.GroupContext;
 import dev.huck.raft.core.server.connection.LocalClient;
 import dev.huck.raft.core.server.connection.ServerWiring;
 import dev.huck.raft.core.server.connection.SharedConnectionContext;
+import dev.huck.raft.core.server.divergence.StateDigestChannel;
 import dev.huck.raft.core.server.machine.DiskStateKeeper;
 import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.core.server.machine.ReplicatedClientState;
 import dev.huck.raft.core.server.program.MachineWrappers;
+import dev.huck.raft.core.server.proposal.RequestQueue;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +69,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
     // node.
     private @Nullable ServerWiring wiring;
 
+    private @Nullable ReplicatedServer server;
     private @Nullable Backups backups;
     private Consumer<StateMachineRunner> boot = StateMachineRunner::boot;
 
@@ -217,7 +221,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
     }
 
     @Override
-    public ReplicatedMachine open(Replicator replicator, ClusterAdmin cluster, StateDigestChannel mail) {
+    public ReplicatedMachine open(Replicator replicator, ClusterAdmin cluster, EngineTraits traits) {
         addProgressGauges("snapshot_loading", this::loadingProgress);
         addProgressGauges("snapshot_receiving", snapshots::receiving);
         NodeEnvironment environment = host.environment();
@@ -230,8 +234,10 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
                 new BackupSetWriter(host),
                 () -> LocalClient.withoutAudit(client()),
                 shutdown);
-        ServerWiring opened =
-                new ServerWiring(host, machines, snapshots, replicator, cluster, mail, commands, counters, group);
+        RequestQueue requests = new RequestQueue(replicator, traits, environment, host.options());
+        EngineAccess engine =
+                new EngineAccess(replicator, cluster, traits, requests, StateDigestChannel.of(replicator, traits));
+        ServerWiring opened = new ServerWiring(host, machines, snapshots, engine, commands, counters, group);
         commands.check(opened.context().machine());
         MachineWrappers.describeLoss(opened.context().machine()).ifPresent(this::reportWrapper);
         wiring = opened;
@@ -245,7 +251,8 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
         }
         StorageProblems.register(host, cluster, opened.runner(), this::checkBackups);
         boot.accept(opened.runner());
-        return opened.runner();
+        server = new ReplicatedServer(host, replicator, traits, requests, opened.runner());
+        return server;
     }
 
     private void reportWrapper(String loss) {
@@ -253,9 +260,9 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
         host.problems().add(NodeProblem.Kind.WRAPPER, self -> "The program of node " + self + " " + loss);
     }
 
-    /** Opens the server for an engine that can send nothing but log entries, and so does not detect divergence. */
-    public ReplicatedMachine openWithoutDigests(Replicator replicator, ClusterAdmin cluster, long storeId) {
-        return open(replicator, cluster, new NoOpStateDigestChannel(storeId));
+    /** Returns the bytes of forwarded commands in flight to the leader, excluding the newest command. Event loop only. */
+    public long forwardedBytesExceptNewest() {
+        return Objects.requireNonNull(server, "not open").forwardedBytesExceptNewest();
     }
 
     /** Returns null if the node has no folder for backups. */

@@ -169,7 +169,7 @@ final class LeaderTasks implements LeaderTaskRunner.Leadership {
 
     @Override
     public long leaderTerm() {
-        return clients.get().context().replicator().leaderTerm();
+        return clients.get().context().proposer().state().leaderTerm();
     }
 
     @Override

@@ -56,7 +56,7 @@ public final class SnapshotScheduler {
 
             @Override
             public boolean isStateOnDisk() {
-                return machine.isOnDisk();
+                return machine.program().isOnDisk();
             }
 
             @Override
@@ -84,8 +84,8 @@ public final class SnapshotScheduler {
     public synchronized void persist() {
         if (!saving) {
             saving = true;
-            isSavingMarker = machine.isOnDisk();
-            machine.persistState();
+            isSavingMarker = machine.program().isOnDisk();
+            machine.takeSnapshot(false);
         }
     }
 
@@ -106,7 +106,7 @@ public final class SnapshotScheduler {
         pendingRequests.add(done);
         if (!saving) {
             saving = true;
-            machine.takeSnapshot();
+            machine.takeSnapshot(true);
         }
         return done;
     }
@@ -130,7 +130,7 @@ public final class SnapshotScheduler {
         isSavingMarker = false;
         bytes = 0;
         if (wasMarker && !pendingRequests.isEmpty()) {
-            machine.takeSnapshot();
+            machine.takeSnapshot(true);
             return List.of();
         }
         List<CompletableFuture<Long>> ended = pendingRequests;

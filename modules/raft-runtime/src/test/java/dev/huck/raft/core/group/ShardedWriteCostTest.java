@@ -237,7 +237,7 @@ class ShardedWriteCostTest {
     /** Returns a copy of a group's context that counts lookups, and uses the node's budget. */
     private SharedConnectionContext counting(SharedConnectionContext of, GroupContext group) {
         return new SharedConnectionContext(
-                of.replicator(),
+                of.proposer(),
                 of.cluster(),
                 new CountingTable(of.commands()),
                 of.current(),

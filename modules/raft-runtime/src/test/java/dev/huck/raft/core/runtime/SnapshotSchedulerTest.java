@@ -13,7 +13,7 @@ final class SnapshotSchedulerTest {
     @Test
     void onlyOneSnapshotIsTakenAtATime() throws IOException {
         CommandProcessingFixture shell = new CommandProcessingFixture();
-        SnapshotScheduler plan = new SnapshotScheduler(shell.host, () -> Long.MAX_VALUE, shell.machines);
+        SnapshotScheduler plan = new SnapshotScheduler(shell.host, () -> Long.MAX_VALUE, shell.newServer());
         shell.commit("inc");
         plan.take();
         shell.manualThread.run();

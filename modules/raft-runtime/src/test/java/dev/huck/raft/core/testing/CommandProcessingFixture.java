@@ -16,12 +16,13 @@ import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.backup.BackupSetWriter;
 import dev.huck.raft.core.engine.ClusterHealthSource;
-import dev.huck.raft.core.engine.StateDigestChannel;
+import dev.huck.raft.core.engine.EngineTraits;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.message.DigestMessage;
+import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.env.ClusterClock;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.env.EventThread;
@@ -37,6 +38,8 @@ import dev.huck.raft.core.platform.jvm.StartupReplay;
 import dev.huck.raft.core.platform.jvm.TimeBudget;
 import dev.huck.raft.core.platform.jvm.VersionHold;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.server.apply.EngineAccess;
+import dev.huck.raft.core.server.apply.ReplicatedServer;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.command.BuiltInCommands;
 import dev.huck.raft.core.server.connection.ClientSession;
@@ -44,7 +47,10 @@ import dev.huck.raft.core.server.connection.GroupContext;
 import dev.huck.raft.core.server.connection.LocalClient;
 import dev.huck.raft.core.server.connection.ServerWiring;
 import dev.huck.raft.core.server.connection.SharedConnectionContext;
+import dev.huck.raft.core.server.divergence.StateDigestChannel;
 import dev.huck.raft.core.server.machine.MachineSource;
+import dev.huck.raft.core.server.proposal.ClientRequestProcessor;
+import dev.huck.raft.core.server.proposal.RequestQueue;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -66,6 +72,7 @@ public final class CommandProcessingFixture {
     public final ManualEventThread files = new ManualEventThread();
     public final NodeEnvironment environment;
     public final FakeReplicator loop;
+    public final EngineTraits traits = new EngineTraits(1, new BatchExecutor(manualThread, Runnable::run), true, false);
     private final EventThread machineThread;
     public final Disk disk;
     public final SnapshotStore snapshots;
@@ -187,9 +194,7 @@ public final class CommandProcessingFixture {
                 host,
                 MachineSource.inHeap(machineOrDefault),
                 snapshots,
-                loop,
-                loop,
-                new NoPeers(),
+                new EngineAccess(loop, loop, traits, loop, new NoPeers()),
                 builtIns,
                 counters,
                 new GroupContext() {
@@ -200,6 +205,20 @@ public final class CommandProcessingFixture {
                 });
         context = wiring.context();
         machines = wiring.runner();
+    }
+
+    /** Returns the server's side of the event loop, on top of the fake engine. The queue receives no client's requests by itself. */
+    public ClientRequestProcessor newProcessor(Options options, RequestQueue queue) {
+        return new ClientRequestProcessor(ProcessResources.of(environment, options, null), loop, traits, queue, machines);
+    }
+
+    public ReplicatedServer newServer() {
+        ProcessResources host = ProcessResources.of(environment, Options.builder().build(), null);
+        return new ReplicatedServer(host, loop, traits, newQueue(), machines);
+    }
+
+    public RequestQueue newQueue() {
+        return new RequestQueue(loop, traits, environment, Options.builder().build());
     }
 
     private LocalClient client() {

@@ -9,13 +9,20 @@ import dev.huck.raft.api.Role;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.Voting;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.engine.ClientRequest;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.engine.EngineStatus;
+import dev.huck.raft.core.engine.Proposal;
+import dev.huck.raft.core.engine.ReplicationState;
 import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.engine.RequestContext;
 import dev.huck.raft.core.engine.StateDivergence;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.message.PeerMessage;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.server.request.ClientRequest;
+import dev.huck.raft.core.server.request.Proposer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -28,7 +35,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /** A replicator that only records its calls, so that the test can play the consensus core. */
-public final class FakeReplicator implements Replicator, ClusterAdmin {
+public final class FakeReplicator implements Replicator, Proposer, ClusterAdmin {
     /** The operations that were submitted and not yet taken by the test. */
     public final List<QueuedClientCommand> submitted = new ArrayList<>();
     /** The calls that this replicator received, as text, in order. */
@@ -43,6 +50,17 @@ public final class FakeReplicator implements Replicator, ClusterAdmin {
 
     public boolean leaseValid = true;
     public boolean forwards;
+    public boolean answersForwardedWrites;
+
+    // What the event loop sees of the engine, and what it has passed to the engine.
+    public long term = 1;
+    public long lastIndex;
+    public long commitIndex;
+    public Configuration configuration = Configuration.EMPTY;
+    public final List<Proposal> proposals = new ArrayList<>();
+    public final List<RequestContext> readIndexRequests = new ArrayList<>();
+    public final List<PeerMessage> messages = new ArrayList<>();
+
     /** The first term in which this node is leader, unless it forwards commands. */
     public long leadsSince;
     /** The result of a member status poll, and the number of polls so far. */
@@ -59,7 +77,7 @@ public final class FakeReplicator implements Replicator, ClusterAdmin {
     private final Consumer<List<QueuedClientCommand>> submissionHandler;
 
     /** Creates a replicator that passes submitted operations to the consumer, or keeps them if the consumer is null. */
-    FakeReplicator(Consumer<List<QueuedClientCommand>> submissionHandler) {
+    public FakeReplicator(Consumer<List<QueuedClientCommand>> submissionHandler) {
         this.submissionHandler = submissionHandler == null ? submitted::addAll : submissionHandler;
     }
 
@@ -90,13 +108,79 @@ public final class FakeReplicator implements Replicator, ClusterAdmin {
     }
 
     @Override
-    public boolean isLeader() {
+    public ReplicationState state() {
+        return new ReplicationState(
+                !forwards,
+                forwards ? 0 : term,
+                term,
+                forwards ? 2 : 1,
+                configuration,
+                true,
+                lastIndex,
+                commitIndex,
+                0,
+                0,
+                false,
+                0);
+    }
+
+    @Override
+    public ReplicationState propose(Proposal proposal) {
+        proposals.add(proposal);
+        lastIndex++;
+        return state();
+    }
+
+    @Override
+    public void readIndex(RequestContext context, boolean anywhere, long deadline) {
+        readIndexRequests.add(context);
+    }
+
+    @Override
+    public String notLeaderError() {
+        return "TRY 127.0.0.1:7482";
+    }
+
+    @Override
+    public void send(long member, String address, PeerMessage message) {
+        messages.add(message);
+    }
+
+    @Override
+    public void onBlockedCommandsReleased(long term, List<Long> ranks) {}
+
+    @Override
+    public boolean receivesEntries() {
         return !forwards;
     }
 
     @Override
+    public boolean canForward() {
+        return forwards;
+    }
+
+    @Override
+    public boolean answersForwardedWrites() {
+        return answersForwardedWrites;
+    }
+
+    /** Makes the engine's configuration have voters with these store ids, of the current version. */
+    public void setMembers(long... stores) {
+        List<Member> members = new ArrayList<>();
+        for (long store : stores) {
+            members.add(new Member(
+                    store,
+                    "n" + store,
+                    "host:" + store,
+                    Member.VotingStatus.VOTER,
+                    Member.SupportedVersions.CURRENT));
+        }
+        configuration = new Configuration(0, members, Configuration.Settings.DEFAULT);
+    }
+
+    @Override
     public boolean ownsAllBlockedCommands(long term) {
-        return isLeader() && term >= leadsSince;
+        return !forwards && term >= leadsSince;
     }
 
     @Override
@@ -107,16 +191,6 @@ public final class FakeReplicator implements Replicator, ClusterAdmin {
     @Override
     public long leaderWaitNanos() {
         return leaderPatience;
-    }
-
-    @Override
-    public long commitIndexTimeoutNanos() {
-        return 600_000_000L;
-    }
-
-    @Override
-    public long electionTimeoutMaxNanos() {
-        return 1_200_000_000L;
     }
 
     @Override
@@ -131,12 +205,7 @@ public final class FakeReplicator implements Replicator, ClusterAdmin {
 
     @Override
     public void machineFailed(Throwable cause, long index) {
-        calls.add("failed " + index + " " + cause.getMessage());
-    }
-
-    @Override
-    public void machineDistrusted() {
-        calls.add("distrusted");
+        calls.add(cause == null ? "distrusted" : "failed " + index + " " + cause.getMessage());
     }
 
     @Override

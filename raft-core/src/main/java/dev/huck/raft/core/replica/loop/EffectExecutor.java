@@ -40,14 +40,14 @@ final class EffectExecutor implements RaftEffect.Handler {
     @Override
     public void on(RaftEffect.Persist persist) {
         if (persist.reset() != null || persist.truncateFrom() > 0) {
-            group.requests.overwritten(persist.reset() != null ? 0 : persist.truncateFrom());
+            group.replicator.pending.overwritten(persist.reset() != null ? 0 : persist.truncateFrom());
         }
         group.writer.write(persist);
     }
 
     @Override
     public void on(RaftEffect.Apply apply) {
-        group.requests.apply(apply.entries());
+        group.replicator.apply(apply.entries());
     }
 
     @Override
@@ -75,12 +75,12 @@ final class EffectExecutor implements RaftEffect.Handler {
 
     @Override
     public void on(RaftEffect.Rejected rejected) {
-        group.requests.rejected(rejected);
+        group.replicator.onRejected(rejected);
     }
 
     @Override
     public void on(RaftEffect.ReadReady ready) {
-        group.requests.readReady(ready);
+        group.replicator.onReadReady(ready);
     }
 
     @Override
@@ -111,7 +111,7 @@ final class EffectExecutor implements RaftEffect.Handler {
      */
     private boolean servesByForwarding() {
         return group.host.options().redirect() == Redirect.FORWARD
-                && !ClientRequestProcessor.isRemoved(group.raft.configuration(), group.raft.storeId());
+                && !group.raft.configuration().lacks(group.raft.storeId());
     }
 
     @Override
@@ -128,7 +128,7 @@ final class EffectExecutor implements RaftEffect.Handler {
         // The clients of a replica that leaves its group are routed to another replica. A joining node first receives
         // the configurations from before its own.
         if (group.host.environment().replica() == null && !group.registration.isJoining()) {
-            group.machine.onMembershipChanged(ClientRequestProcessor.isRemoved(configuration, group.raft.storeId()));
+            group.machine.onMembershipChanged(configuration.lacks(group.raft.storeId()));
         }
     }
 
@@ -144,7 +144,7 @@ final class EffectExecutor implements RaftEffect.Handler {
 
     @Override
     public void on(RaftEffect.ReadSnapshotChunk read) {
-        if (group.machine.outOfServiceError() != null
+        if (!group.machine.activity().isInService()
                 && group.observer.divergence().ownDivergenceIndex() != 0) {
             // This node's state machine is known to have diverged, so its snapshots may be wrong too.
             group.snapshotCoordinator.refuse(read);

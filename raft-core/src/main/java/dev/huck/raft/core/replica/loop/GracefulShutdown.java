@@ -9,6 +9,7 @@ import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.replica.membership.LeadershipTransfers;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -29,14 +30,15 @@ final class GracefulShutdown {
     private final Raft raft;
     private final LeadershipTransfers transfers;
     private final ClientConnections clients;
-    private final ClientRequestProcessor requests;
     private final ReplicatedMachine machine;
-    private final LogWriter writer;
-    private final Runnable closeFiles;
+    private final Consumer<Runnable> closeFiles;
 
     private volatile boolean isInProgress;
     /** Whether this node was the leader at some point during the shutdown. */
     private boolean wasLeader;
+
+    /** Present once the shutdown has become a clean stop. */
+    private OptionalLong logBase = OptionalLong.empty();
 
     private volatile EventThread.@Nullable Timer closeTimeout;
 
@@ -52,25 +54,21 @@ final class GracefulShutdown {
         boolean hasUnansweredCommands();
     }
 
-    /** @param closeFiles closes the components that access files other than the log */
+    /** @param closeFiles closes the log and the other files, and then runs its argument */
     GracefulShutdown(
             NodeEnvironment environment,
             BatchExecutor eventLoop,
             Raft raft,
             LeadershipTransfers transfers,
             ClientConnections clients,
-            ClientRequestProcessor requests,
             ReplicatedMachine machine,
-            LogWriter writer,
-            Runnable closeFiles) {
+            Consumer<Runnable> closeFiles) {
         this.environment = environment;
         this.eventLoop = eventLoop;
         this.raft = raft;
         this.transfers = transfers;
         this.clients = clients;
-        this.requests = requests;
         this.machine = machine;
-        this.writer = writer;
         this.closeFiles = closeFiles;
     }
 
@@ -121,12 +119,10 @@ final class GracefulShutdown {
     private void drain(long deadline, Runnable then) {
         // This node may have been elected again meanwhile. Commands may also be waiting for a leader on other threads.
         boolean idle = !transferIfLeader()
-                && requests.isIdle()
-                && !clients.hasUnansweredCommands()
-                && !machine.hasPendingDeliveryAcks()
+                && machine.activity().isIdle() && !clients.hasUnansweredCommands()
                 && !hasUnappliedEntries();
         if (idle || environment.nanoTime() - deadline > 0) {
-            machine.saveWhenClosed(raft.base().index());
+            logBase = OptionalLong.of(raft.base().index());
             eventLoop.thread().execute(then);
         } else {
             pollLater(() -> drain(deadline, then));
@@ -135,9 +131,9 @@ final class GracefulShutdown {
 
     /** An entry that this node has stored may be acknowledged, and the next program should not be the first to execute it here. */
     private boolean hasUnappliedEntries() {
-        return machine.isReplayVerified()
+        return machine.program().isReplayVerified()
                 && raft.leader() != 0
-                && machine.outOfServiceError() == null
+                && machine.activity().isInService()
                 && machine.appliedIndex() < raft.last().index();
     }
 
@@ -177,11 +173,10 @@ final class GracefulShutdown {
             }
         });
         // The last replies must be written before any resource that they need is closed.
-        machine.close(() -> {
+        machine.close(logBase, () -> {
             machineEnded.set(true);
-            writer.close(() -> {
+            closeFiles.accept(() -> {
                 Objects.requireNonNull(closeTimeout).cancel();
-                closeFiles.run();
                 eventLoop.thread().close();
                 if (ended.compareAndSet(false, true)) {
                     end.accept(null);
@@ -193,7 +188,7 @@ final class GracefulShutdown {
     private void scheduleTimeout(long start, Runnable expire) {
         closeTimeout = eventLoop.thread().schedule(CLOSE_TIMEOUT_NANOS, () -> {
             long seconds = TimeUnit.NANOSECONDS.toSeconds(environment.nanoTime() - start);
-            if (machine.isSavingAtClose() && seconds < ReplicatedMachine.SAVE_AT_CLOSE_SECONDS) {
+            if (machine.activity().isSavingAtClose() && seconds < ReplicatedMachine.SAVE_AT_CLOSE_SECONDS) {
                 scheduleTimeout(start, expire);
             } else {
                 expire.run();

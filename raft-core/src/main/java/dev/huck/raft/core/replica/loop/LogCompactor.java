@@ -38,7 +38,7 @@ final class LogCompactor implements CompactableLog {
 
     @Override
     public boolean isStateOnDisk() {
-        return machine.isOnDisk();
+        return machine.program().isOnDisk();
     }
 
     @Override

@@ -115,7 +115,7 @@ final class PeerMessageRouter implements PeerMessage.Handler {
     @Override
     public void on(DigestMessage comparison) {
         if (isSameCluster()) {
-            group.machine.onDigestMessage(comparison, sender);
+            group.machine.onMessage(comparison, sender);
         }
     }
 
@@ -134,51 +134,9 @@ final class PeerMessageRouter implements PeerMessage.Handler {
     }
 
     @Override
-    public void on(ForwardingMessage.OpenLink open) {
+    public void on(ForwardingMessage message) {
         if (isSameCluster()) {
-            group.forwardServer.open(open);
-        }
-    }
-
-    @Override
-    public void on(ForwardingMessage.CommandBatch commands) {
-        if (isSameCluster()) {
-            group.forwardServer.onCommands(commands);
-        }
-    }
-
-    @Override
-    public void on(ForwardingMessage.LinkOpened opened) {
-        if (isSameCluster()) {
-            group.requests.forwarding(opened);
-        }
-    }
-
-    @Override
-    public void on(ForwardingMessage.ReplyBatch answers) {
-        if (isSameCluster()) {
-            group.requests.forwarding(answers);
-        }
-    }
-
-    @Override
-    public void on(ForwardingMessage.LinkClosed closed) {
-        if (isSameCluster()) {
-            group.requests.forwarding(closed);
-        }
-    }
-
-    @Override
-    public void on(ForwardingMessage.ClientDisconnected left) {
-        if (isSameCluster()) {
-            group.forwardServer.onClientLeft(left);
-        }
-    }
-
-    @Override
-    public void on(ForwardingMessage.OutstandingCommands expected) {
-        if (isSameCluster()) {
-            group.forwardServer.onExpected(expected);
+            group.machine.onMessage(message, sender);
         }
     }
 }

@@ -10,7 +10,6 @@ import dev.huck.raft.core.consensus.RaftEvent;
 import dev.huck.raft.core.engine.ReplicatedMachineFactory;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.ConfigurationChange;
-import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.platform.env.BatchingQueue;
@@ -25,7 +24,6 @@ import dev.huck.raft.core.replica.monitor.ClockProblems;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
 import dev.huck.raft.core.replica.peer.ClusterContactAddresses;
 import dev.huck.raft.core.replica.peer.InboundMessageLimiter;
-import dev.huck.raft.core.replica.proposal.EventLoopWakeupBatcher;
 import dev.huck.raft.core.replica.recovery.StartupLogRecovery;
 import dev.huck.raft.core.replica.wire.PeerEnvelope;
 import java.io.IOException;
@@ -35,7 +33,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The event loop that owns the consensus core. It passes the core batches of input from clients, peers and other
+ * The event loop that owns the consensus core. It passes the core batches of input from the server, peers and other
  * threads, and executes the core's effects. The loop never blocks; slow work runs on other threads.
  */
 public final class RaftEventLoop {
@@ -54,7 +52,6 @@ public final class RaftEventLoop {
     private final StallTimer stallTimer = new StallTimer();
 
     private volatile RaftStatusView view;
-    private volatile long lastPossiblyLostIndex;
     private volatile boolean stopped;
     private boolean broken;
     private long tickAt = Long.MAX_VALUE;
@@ -84,7 +81,6 @@ public final class RaftEventLoop {
         this.raft = group.raft;
         this.effects = new EffectExecutor(group);
         this.view = RaftStatusView.of(raft);
-        this.lastPossiblyLostIndex = isRecovering(view) ? Long.MAX_VALUE : 0;
     }
 
     public void start() {
@@ -147,20 +143,8 @@ public final class RaftEventLoop {
         return view;
     }
 
-    long lastPossiblyLostIndex() {
-        return lastPossiblyLostIndex;
-    }
-
-    private static boolean isRecovering(RaftStatusView status) {
-        return status.loss() != DataLossCause.NONE || status.repairing();
-    }
-
     public boolean isStopped() {
         return stopped;
-    }
-
-    boolean isCurrentThread() {
-        return thread.isCurrent();
     }
 
     long stalledNanos() {
@@ -169,11 +153,6 @@ public final class RaftEventLoop {
 
     public Raft raft() {
         return raft;
-    }
-
-    /** Returns the bytes of forwarded commands in flight to the leader, excluding the newest command. */
-    public long forwardedBytesExceptNewest() {
-        return group.requests.forwardedBytesExceptNewest();
     }
 
     /** Returns the number of outgoing messages that wait until their term is on disk. */
@@ -211,7 +190,7 @@ public final class RaftEventLoop {
 
     /** Called when the transport could not connect to a peer. Thread-safe. */
     public void unreachable(String address) {
-        mailbox.post((Runnable) () -> group.forwardServer.unreachable(address));
+        mailbox.post((Runnable) () -> group.machine.onUnreachable(address));
     }
 
     // ---- the loop
@@ -256,26 +235,10 @@ public final class RaftEventLoop {
     }
 
     private void processItems(List<Object> items) {
-        for (int i = addRequests(items, 0); i < items.size(); i = addRequests(items, i + 1)) {
+        for (int i = 0; i < items.size(); i++) {
             process(items.get(i));
         }
         executeEffects();
-    }
-
-    /** Takes the clients' requests from a position up to the next other item, and returns that item's position. */
-    private int addRequests(List<Object> items, int from) {
-        long now = environment.nanoTime();
-        int count = 0;
-        int at = from;
-        for (; at < items.size() && items.get(at) instanceof EventLoopWakeupBatcher.Submission submission; at++) {
-            count += submission.requests().size();
-            group.wakeups.onDequeued(submission);
-            group.requests.add(submission.requests(), now);
-        }
-        if (count > 0) {
-            host.metrics().add("commands_received", count);
-        }
-        return at;
     }
 
     private void process(Object waiting) {
@@ -298,8 +261,7 @@ public final class RaftEventLoop {
     }
 
     private void executeEffects() {
-        group.forwardServer.flush();
-        group.requests.submitQueued();
+        group.machine.process(group.replicator.currentState());
         List<RaftEffect> wanted = raft.effects();
         if (group.invariants != null) {
             group.invariants.checkAfter(wanted);
@@ -308,9 +270,7 @@ public final class RaftEventLoop {
         // Publish the status before any message is sent: if this iteration gave up the lease, readers must learn that
         // before the next leader does.
         view = RaftStatusView.of(raft);
-        if (lastPossiblyLostIndex == Long.MAX_VALUE && !isRecovering(view)) {
-            lastPossiblyLostIndex = raft.last().index();
-        }
+        group.replicator.publish();
         for (RaftEffect effect : wanted) {
             group.observer.beforeEffect(effect, view, group.machine.appliedIndex());
             effect.handle(effects);
@@ -318,7 +278,8 @@ public final class RaftEventLoop {
         group.awaitingPersist.release(group.peers::send);
         group.observer.onIterationEnd(raft);
         scheduleTick();
-        group.requests.endIteration(group.wakeups);
+        group.replicator.pending.endIteration();
+        group.machine.endBatch();
     }
 
     /** Announces this node's new incarnation to all members, so that they recognise older copies of this directory. */
@@ -350,14 +311,12 @@ public final class RaftEventLoop {
                 if (raft.role() == Role.LEADER && group.writer.stalledNanos() > raft.diskTimeoutNanos()) {
                     step(new RaftEvent.DiskStalled());
                 }
-                group.machine.checkForStuckCommand(environment.nanoTime());
-                if (group.machine.isDelayedByAnotherGroup()) {
+                if (group.machine.activity().isDelayedByAnotherGroup()) {
                     raft.restartApplyTimeout(environment.nanoTime());
                 }
                 raft.wake(environment.nanoTime());
                 reportTimeLead();
                 executeEffects();
-                mailbox.wake(); // Requests that did not wake the event loop are handled at this tick at the latest.
             });
         });
     }
@@ -394,14 +353,8 @@ public final class RaftEventLoop {
         if (ticker != null) {
             ticker.cancel();
         }
-        for (Object item = mailbox.poll(); item != null; item = mailbox.poll()) {
-            if (item instanceof EventLoopWakeupBatcher.Submission submission) {
-                // Requests still in the mailbox get the same error as the requests that are already queued.
-                group.requests.add(submission.requests(), environment.nanoTime());
-            }
-        }
-        group.requests.stop();
-        group.forwardServer.stop();
+        group.machine.stop();
+        group.replicator.pending.clear();
         HuckException.Stopped gone = new HuckException.Stopped("ERR the node has stopped");
         group.transfers.stop(gone);
         group.membershipRequests.stop(gone);

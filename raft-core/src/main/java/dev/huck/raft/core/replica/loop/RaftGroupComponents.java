@@ -7,13 +7,14 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.core.consensus.Raft;
 import dev.huck.raft.core.consensus.RaftEvent;
 import dev.huck.raft.core.consensus.RaftStateLoader;
+import dev.huck.raft.core.engine.EngineTraits;
 import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.engine.ReplicatedMachineFactory;
 import dev.huck.raft.core.model.cluster.Configuration.Settings;
 import dev.huck.raft.core.model.cluster.ConfigurationChange;
 import dev.huck.raft.core.model.cluster.ConsensusLimits;
-import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
+import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.ProgramSummary;
 import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.env.BatchingQueue;
@@ -27,7 +28,6 @@ import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.replica.bootstrap.ClusterBootstrap;
-import dev.huck.raft.core.replica.forwarding.ForwardingServer;
 import dev.huck.raft.core.replica.membership.JoinClusterIdCheck;
 import dev.huck.raft.core.replica.membership.LeadershipTransfers;
 import dev.huck.raft.core.replica.membership.MemberStatusPoller;
@@ -43,7 +43,6 @@ import dev.huck.raft.core.replica.peer.InboundMessageLimiter;
 import dev.huck.raft.core.replica.peer.IncarnationTracker;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import dev.huck.raft.core.replica.peer.PeerTransportCaller;
-import dev.huck.raft.core.replica.proposal.EventLoopWakeupBatcher;
 import dev.huck.raft.core.replica.recovery.LocalClusterSettings;
 import dev.huck.raft.core.replica.recovery.NodeStartup;
 import dev.huck.raft.core.replica.recovery.SalvagedTailReader;
@@ -64,7 +63,7 @@ final class RaftGroupComponents {
     final Raft raft;
     final EventThread thread;
     final BatchingQueue<Object> mailbox;
-    final EventLoopWakeupBatcher wakeups;
+    final RaftReplicator replicator;
     final InboundMessageLimiter inboundLimiter;
     final LogWriter writer;
     final ReplicatedMachine machine;
@@ -86,8 +85,6 @@ final class RaftGroupComponents {
 
     final PeerTransportCaller peerTransports;
     final SnapshotCoordinator snapshotCoordinator;
-    final ClientRequestProcessor requests;
-    final ForwardingServer forwardServer;
     final LeadershipTransfers transfers;
     final Consumer<Throwable> failed;
     final RecoveryProgressLogger recoveryReport;
@@ -125,7 +122,7 @@ final class RaftGroupComponents {
         this.thread = loop.thread;
         this.mailbox = loop.mailbox;
         BatchExecutor batches = new BatchExecutor(thread, mailbox::post);
-        this.wakeups = new EventLoopWakeupBatcher(mailbox);
+        this.replicator = new RaftReplicator(this);
         NodeRecord known = log.record();
         this.peers = new PeerMessenger(
                 known.storeId(), known.incarnation(), known.address(), host.transport(), known.clusterId(), metrics);
@@ -135,7 +132,8 @@ final class RaftGroupComponents {
         this.cluster = new RaftClusterAdmin(this, loop);
         this.settings = new LocalClusterSettings(options);
         this.observer = new EventLoopObserver(environment, options, known.storeId(), peers, metrics);
-        this.machine = machines.open(new RaftReplicator(this, loop), cluster, peers);
+        this.machine = machines.open(replicator, cluster, new EngineTraits(known.storeId(), batches, true, false));
+        ReplicatedMachine.Program own = machine.program();
         long snapshotInterval = options.snapshotIntervalBytes(snapshots.newestBytes());
         this.limits = environment.limits().with(host.budget().limit(), snapshotInterval, options.logTailBytes());
         this.inboundLimiter =
@@ -148,17 +146,17 @@ final class RaftGroupComponents {
         this.record = log.record(); // Read the record again, as loading the log may have changed it.
         this.raft = initial.start(limits, environment.random(), environment.nanoTime());
         SupportedVersions versions = SupportedVersions.of(
-                options.protocolMax(), machine.versions(), raft.configuration().machine());
-        raft.configuration().requireSupport(machine.versions());
+                options.protocolMax(), own.versions(), raft.configuration().machine());
+        raft.configuration().requireSupport(own.versions());
         raft.protocolMax(versions.protocolMax());
         raft.machineMax(0); // The registration says which versions this node offers.
         if (environment.replica() != null) {
             raft.alignHeartbeats();
         }
         // A state on disk is written out on demand, and only the node that writes it keeps its log meanwhile.
-        raft.snapshotsFromMembers(options.snapshotsFromMembers() && !machine.isOnDisk());
-        raft.snapshotsForNewMembers(machine.needsSnapshotToJoin());
-        if (machine.isReplayVerified() && !machine.isOnDisk() && snapshots.all().size() > 1) {
+        raft.snapshotsFromMembers(options.snapshotsFromMembers() && !own.isOnDisk());
+        raft.snapshotsForNewMembers(own.needsSnapshotToJoin());
+        if (own.isReplayVerified() && !own.isOnDisk() && snapshots.all().size() > 1) {
             // The snapshot of a clean stop compacts nothing, and a node that restarts often may take no other one.
             raft.compactToFallback(snapshots.all().get(1).position());
         }
@@ -189,7 +187,7 @@ final class RaftGroupComponents {
                 versions);
         // A replica's node has been compared already.
         ProgramSummary program =
-                replica == null ? ProgramSummary.of(options, machine.commands()) : ProgramSummary.UNKNOWN;
+                replica == null ? ProgramSummary.of(options, own.commands()) : ProgramSummary.UNKNOWN;
         this.membershipRequests = new MembershipRequestHandler(
                 peers,
                 self,
@@ -202,7 +200,7 @@ final class RaftGroupComponents {
                 environment,
                 thread,
                 peers,
-                self.at(self.address(), SupportedVersions.of(options.protocolMax(), machine.versions())),
+                self.at(self.address(), SupportedVersions.of(options.protocolMax(), own.versions())),
                 host.hold(),
                 program,
                 new RegistrationHost(raft, loop, host.replay(), failed));
@@ -222,21 +220,15 @@ final class RaftGroupComponents {
                 ? new ClockPoller(environment, thread, peers, raft, host.clock(), versions.protocolMax())
                 : null;
         this.peerTransports = new PeerTransportCaller(host, thread, peers, machine::appliedIndex);
-        this.requests = new ClientRequestProcessor(host, raft, machine, this::notLeaderError, batches, peers::send);
-        // Answers also go to the follower's last seen address, so a follower that has moved receives them before the
-        // configuration is updated.
-        this.forwardServer = new ForwardingServer(
-                environment, raft, machine::connect, answer -> peers.send(answer.to(), answer), batches);
         this.shutdown = new GracefulShutdown(
                 environment,
                 batches,
                 raft,
                 transfers,
-                new ShutdownClientDrainer(host.transport(), peers, host.budget()),
-                requests,
+                new ShutdownClientDrainer(host.transport(), peers, host.budget(), replicator.pending),
                 machine,
-                writer,
                 this::closeFiles);
+        replicator.publish();
     }
 
     /** Returns the error for a request that only the leader can handle. */
@@ -247,9 +239,12 @@ final class RaftGroupComponents {
                 : new HuckException.NotLeader("CLUSTERDOWN there is no cluster yet: " + awaited);
     }
 
-    private void closeFiles() {
-        salvagedTailReader.close();
-        snapshotCoordinator.close();
+    private void closeFiles(Runnable then) {
+        writer.close(() -> {
+            salvagedTailReader.close();
+            snapshotCoordinator.close();
+            then.run();
+        });
     }
 
     private record RegistrationHost(Raft raft, RaftEventLoop loop, StartupReplay replay, Consumer<Throwable> failed)

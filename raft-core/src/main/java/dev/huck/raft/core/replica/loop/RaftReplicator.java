@@ -1,109 +1,173 @@
 package dev.huck.raft.core.replica.loop;
 
 import dev.huck.raft.api.Role;
+import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.core.consensus.Raft;
+import dev.huck.raft.core.consensus.RaftEffect;
 import dev.huck.raft.core.consensus.RaftEvent;
-import dev.huck.raft.core.engine.ClientRequest;
+import dev.huck.raft.core.engine.Proposal;
+import dev.huck.raft.core.engine.ReplicationState;
 import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.engine.RequestContext;
 import dev.huck.raft.core.engine.StateDivergence;
+import dev.huck.raft.core.model.cluster.DataLossCause;
+import dev.huck.raft.core.model.message.PeerMessage;
+import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.logging.EngineLogger;
-import dev.huck.raft.core.replica.monitor.RaftStatusView;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Implements the {@code Replicator} interface for Huck's own Raft engine. Other threads call it, so it answers queries
- * from the event loop's latest status view, and posts all other calls to the loop's mailbox.
+ * Implements the {@code Replicator} interface for Huck's own Raft engine. On the event loop, it passes the server's requests to the
+ * consensus core and their outcomes back. It posts the calls of other threads to the loop's mailbox.
  */
 final class RaftReplicator implements Replicator {
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
+    private static final long TIMEOUT_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final RaftGroupComponents group;
-    private final RaftEventLoop loop;
+    final PendingRequests pending;
 
-    RaftReplicator(RaftGroupComponents group, RaftEventLoop loop) {
+    /** The number of the last request that was passed to the consensus core. */
+    private long lastBatch;
+
+    private boolean isCheckScheduled;
+    private long lastPossiblyLostIndex;
+
+    /** Null until the consensus core exists. */
+    private volatile @Nullable ReplicationState published;
+
+    RaftReplicator(RaftGroupComponents group) {
         this.group = group;
-        this.loop = loop;
+        this.pending = new PendingRequests(context -> group.machine.onFailed(context, RequestContext.Failure.LOST));
     }
 
     @Override
-    public void submit(List<? extends ClientRequest> requests) {
-        group.wakeups.submit(requests);
+    public ReplicationState state() {
+        return Objects.requireNonNull(published, "not started");
+    }
+
+    /** Makes the core's current state visible to other threads. */
+    void publish() {
+        Raft raft = group.raft;
+        boolean isRecovering = raft.loss() != DataLossCause.NONE || raft.isRepairing();
+        if (published == null && isRecovering) {
+            lastPossiblyLostIndex = Long.MAX_VALUE;
+        } else if (lastPossiblyLostIndex == Long.MAX_VALUE && !isRecovering) {
+            lastPossiblyLostIndex = raft.last().index();
+        }
+        published = currentState();
+    }
+
+    ReplicationState currentState() {
+        Raft raft = group.raft;
+        boolean isLeader = raft.role() == Role.LEADER;
+        return new ReplicationState(
+                isLeader,
+                isLeader ? raft.term() : 0,
+                raft.term(),
+                raft.leader(),
+                raft.configuration(),
+                raft.transferee() == 0,
+                raft.last().index(),
+                raft.commitIndex(),
+                group.observer.catchUp().leaderCommitIndex(),
+                raft.leaseUntil(),
+                raft.confirmsReads(),
+                lastPossiblyLostIndex);
+    }
+
+    /** The consensus core either appends an entry at once, or rejects the proposal and gives the reason in an effect. */
+    @Override
+    public ReplicationState propose(Proposal proposal) {
+        Raft raft = group.raft;
+        NodeEnvironment environment = group.host.environment();
+        long before = raft.last().index();
+        raft.step(
+                environment.nanoTime(),
+                new RaftEvent.Propose(
+                        ++lastBatch,
+                        List.of(),
+                        group.host.clock().agreedNanos(),
+                        environment.random().nextLong(),
+                        proposal.payload()));
+        LogPosition last = raft.last();
+        if (last.index() > before) {
+            pending.proposed(last, proposal.context(), proposal.deadline());
+            proposal.origins().forEach(raft::announceCommitsTo);
+        } else {
+            pending.add(lastBatch, proposal.context(), proposal.deadline());
+        }
+        scheduleTimeoutCheck();
+        return currentState();
     }
 
     @Override
-    public void onClientLeft(ClientRequest request) {
-        group.mailbox.post((Runnable) () -> group.requests.abandoned(request));
+    public void readIndex(RequestContext context, boolean anywhere, long deadline) {
+        pending.add(++lastBatch, context, deadline);
+        group.raft.step(group.host.environment().nanoTime(), new RaftEvent.Read(lastBatch, anywhere));
+        scheduleTimeoutCheck();
+    }
+
+    private void scheduleTimeoutCheck() {
+        if (!isCheckScheduled && !pending.isEmpty()) {
+            isCheckScheduled = true;
+            group.thread.schedule(
+                    TIMEOUT_CHECK_NANOS,
+                    () -> group.mailbox.post((Runnable) () -> {
+                        isCheckScheduled = false;
+                        pending.expire(group.host.environment().nanoTime());
+                        scheduleTimeoutCheck();
+                    }));
+        }
+    }
+
+    /** Passes committed entries to the state machine, together with the contexts of their proposals. */
+    void apply(List<LogEntry> entries) {
+        List<@Nullable RequestContext> contexts = new ArrayList<>(entries.size());
+        for (LogEntry entry : entries) {
+            contexts.add(pending.committed(entry));
+        }
+        group.machine.apply(entries, contexts);
+    }
+
+    void onReadReady(RaftEffect.ReadReady ready) {
+        RequestContext context = pending.remove(ready.batch());
+        if (context != null) {
+            group.machine.onReadIndex(context, ready.index());
+        }
+    }
+
+    void onRejected(RaftEffect.Rejected rejected) {
+        RequestContext context = pending.remove(rejected.batch());
+        if (context != null) {
+            group.machine.onFailed(
+                    context,
+                    switch (rejected.reason()) {
+                        case NOT_LEADER -> RequestContext.Failure.NOT_LEADER;
+                        case TRANSFERRING -> RequestContext.Failure.TRANSFERRING;
+                        default -> RequestContext.Failure.BUSY;
+                    });
+        }
     }
 
     @Override
-    public boolean isLeaseValid(long term) {
-        RaftStatusView seen = loop.view();
-        return seen.role() == Role.LEADER
-                && seen.term() == term
-                && group.host.environment().nanoTime() - seen.leaseUntil() < 0;
+    public String notLeaderError() {
+        return String.valueOf(group.notLeaderError().getMessage());
     }
 
     @Override
-    public boolean isLeader() {
-        return loop.view().role() == Role.LEADER;
-    }
-
-    @Override
-    public long leaderTerm() {
-        RaftStatusView seen = loop.view();
-        return seen.role() == Role.LEADER ? seen.term() : 0;
-    }
-
-    @Override
-    public boolean ownsAllBlockedCommands(long term) {
-        RaftStatusView seen = loop.view();
-        return seen.role() == Role.LEADER && seen.term() == term;
-    }
-
-    @Override
-    public boolean forwards() {
-        return group.host.options().forward() && canForward();
-    }
-
-    @Override
-    public boolean canForward() {
-        return !isLeader();
-    }
-
-    @Override
-    public void requestCommitIndex() {
-        group.mailbox.post((Runnable) group.requests::refresh);
-    }
-
-    @Override
-    public long leaderWaitNanos() {
-        RaftStatusView seen = loop.view();
-        return seen.leader() != 0
-                        || loop.isStopped()
-                        || ClientRequestProcessor.isRemoved(seen.configuration(), group.record.storeId())
-                ? 0
-                : group.host.options().leaderPatience().toNanos();
-    }
-
-    @Override
-    public long commitIndexTimeoutNanos() {
-        return loop.view().configuration().settings().electionMinNanos();
-    }
-
-    @Override
-    public long electionTimeoutMaxNanos() {
-        return loop.view().configuration().settings().electionMaxNanos();
-    }
-
-    @Override
-    public long lastPossiblyLostIndex() {
-        return loop.lastPossiblyLostIndex();
-    }
-
-    @Override
-    public boolean isOnEventLoop() {
-        return loop.isCurrentThread();
+    public void send(long member, @Nullable String address, PeerMessage message) {
+        if (address == null) {
+            group.peers.send(member, message);
+        } else {
+            group.peers.send(address, member, message);
+        }
     }
 
     @Override
@@ -117,19 +181,11 @@ final class RaftReplicator implements Replicator {
     }
 
     @Override
-    public void onBlockedCommandsReleased(long term, List<Long> ranks) {
-        group.mailbox.post((Runnable) () -> group.requests.onBlockedCommandsCancelled(term, ranks));
-    }
-
-    @Override
-    public void machineFailed(Throwable cause, long index) {
-        LOG.error("the machine failed at index {}; this node hands over and rebuilds its state", index, cause);
-        group.observer.machineFailed(index);
-        group.mailbox.post(new RaftEvent.StateMachineSuspect());
-    }
-
-    @Override
-    public void machineDistrusted() {
+    public void machineFailed(@Nullable Throwable cause, long index) {
+        if (cause != null) {
+            LOG.error("the machine failed at index {}; this node hands over and rebuilds its state", index, cause);
+            group.observer.machineFailed(index);
+        }
         group.mailbox.post(new RaftEvent.StateMachineSuspect());
     }
 

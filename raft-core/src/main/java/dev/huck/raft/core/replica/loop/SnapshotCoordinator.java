@@ -12,8 +12,8 @@ import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.logging.EngineLogger;
-import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,8 +99,8 @@ final class SnapshotCoordinator {
     void capture() {
         if (!capturing) {
             capturing = true;
-            isCapturingMarker = machine.isOnDisk();
-            machine.persistState();
+            isCapturingMarker = machine.program().isOnDisk();
+            machine.takeSnapshot(false);
         }
     }
 
@@ -121,7 +121,7 @@ final class SnapshotCoordinator {
         if (!capturing && !(pendingRequests.isEmpty() && pendingReads.isEmpty())) {
             capturing = true;
             isCapturingMarker = false;
-            machine.takeSnapshot();
+            machine.takeSnapshot(true);
         }
     }
 
@@ -184,7 +184,7 @@ final class SnapshotCoordinator {
     private void readNow(RaftEffect.ReadSnapshotChunk read) {
         try {
             SnapshotStore.SnapshotChunk chunk = files.read(read.position(), read.offset(), chunkBytes);
-            if (chunk == null && machine.isOnDisk()) {
+            if (chunk == null && machine.program().isOnDisk()) {
                 CoverageMark.SNAPSHOT_WRITTEN_FOR_PEER.reach();
                 loop.execute(() -> {
                     pendingReads.add(read);

@@ -2,11 +2,9 @@ package dev.huck.raft.core.replica.peer;
 
 import dev.huck.raft.api.spi.Lane;
 import dev.huck.raft.api.spi.Transport;
-import dev.huck.raft.core.engine.StateDigestChannel;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.coverage.CoverageMark;
-import dev.huck.raft.core.model.message.DigestMessage;
 import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.model.message.PeerMessage;
 import dev.huck.raft.core.model.message.RaftMessage;
@@ -37,7 +35,7 @@ import org.slf4j.Logger;
  * Sends and receives peer messages. Knows the nodes' addresses, encodes outgoing messages as frames, decodes incoming
  * frames, and refuses those meant for another node or cluster.
  */
-public final class PeerMessenger implements StateDigestChannel {
+public final class PeerMessenger {
 
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
@@ -75,14 +73,8 @@ public final class PeerMessenger implements StateDigestChannel {
         this.clusterId = clusterId;
     }
 
-    @Override
     public long self() {
         return self;
-    }
-
-    @Override
-    public void send(String to, long receiver, DigestMessage message) {
-        send(to, receiver, (PeerMessage) message);
     }
 
     /** Sets the id of a group other than the default group; call before sending. */
@@ -135,7 +127,6 @@ public final class PeerMessenger implements StateDigestChannel {
     }
 
     /** The address of a member, or of another node heard from; null if unknown. */
-    @Override
     @Nullable
     public String addressOf(long storeId) {
         Member member = configuration.member(storeId);
@@ -186,10 +177,6 @@ public final class PeerMessenger implements StateDigestChannel {
     /** The store ids of all nodes heard from. */
     public Set<Long> knownStoreIds() {
         return senderAddresses.stores();
-    }
-
-    public void send(ForwardingMessage message) {
-        send(message.to(), message);
     }
 
     /** Sends a message to an address. The receiver is a store id, or 0 for whichever node runs there. */

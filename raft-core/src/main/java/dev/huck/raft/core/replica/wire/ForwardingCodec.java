@@ -1,7 +1,6 @@
 package dev.huck.raft.core.replica.wire;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.model.message.ForwardingMessage.ClientDisconnected;
 import dev.huck.raft.core.model.message.ForwardingMessage.CommandBatch;
 import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedCommand;
@@ -11,6 +10,7 @@ import dev.huck.raft.core.model.message.ForwardingMessage.LinkOpened;
 import dev.huck.raft.core.model.message.ForwardingMessage.OpenLink;
 import dev.huck.raft.core.model.message.ForwardingMessage.OutstandingCommands;
 import dev.huck.raft.core.model.message.ForwardingMessage.ReplyBatch;
+import dev.huck.raft.core.model.message.ForwardingMessage;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +61,8 @@ final class ForwardingCodec {
             long connection = in.i64();
             byte consistency = in.i8();
             long detail = in.i64();
-            if (consistency < RANKED || consistency > 2 || detail < 0) {
+            long leastDetail = consistency == ForwardedCommand.APPEND ? 1 : 0;
+            if (consistency < ForwardedCommand.APPEND || consistency > 2 || detail < leastDetail) {
                 throw new MalformedFrameException(
                         "nonsense: a read at consistency " + consistency + " from index " + detail);
             }
@@ -69,7 +70,8 @@ final class ForwardingCodec {
             if (consistency == RANKED && rank <= 0) {
                 throw new MalformedFrameException("nonsense: a write of rank " + rank);
             }
-            items.add(new ForwardedCommand(connection, Math.max(consistency, -1), detail, rank, command(in.bytes())));
+            int kind = consistency == RANKED ? ForwardedCommand.WRITE : consistency;
+            items.add(new ForwardedCommand(connection, kind, detail, rank, command(in.bytes())));
         }
         return items;
     }

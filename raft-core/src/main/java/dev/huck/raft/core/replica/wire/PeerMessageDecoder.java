@@ -6,14 +6,15 @@ import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.EnumCodes;
-import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
+import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.ProgramSummary;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.message.BootstrapAnnouncement;
-import dev.huck.raft.core.model.message.DigestMessage;
 import dev.huck.raft.core.model.message.DigestMessage.ChecksumReply.Progress;
+import dev.huck.raft.core.model.message.DigestMessage;
+import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedCommand;
 import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.model.message.JoinMessage.ConfirmJoin;
 import dev.huck.raft.core.model.message.JoinMessage.JoinInvitation;
@@ -22,7 +23,6 @@ import dev.huck.raft.core.model.message.JoinMessage.JoinRequest;
 import dev.huck.raft.core.model.message.JoinMessage.OutdatedIncarnation;
 import dev.huck.raft.core.model.message.MemberStatusMessage;
 import dev.huck.raft.core.model.message.PeerMessage;
-import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.model.message.RaftMessage.Append;
 import dev.huck.raft.core.model.message.RaftMessage.AppendReply;
 import dev.huck.raft.core.model.message.RaftMessage.Applied;
@@ -42,6 +42,7 @@ import dev.huck.raft.core.model.message.RaftMessage.ServeChunk;
 import dev.huck.raft.core.model.message.RaftMessage.SnapshotReply;
 import dev.huck.raft.core.model.message.RaftMessage.TimeoutNow;
 import dev.huck.raft.core.model.message.RaftMessage.VoteReply;
+import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.model.message.TransportMessage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -112,6 +113,10 @@ final class PeerMessageDecoder {
         }
         if (message instanceof ConfirmJoin question && !question.program().isEmpty()) {
             return ProgramSummary.MIN_PROTOCOL;
+        }
+        if (message instanceof ForwardingMessage.CommandBatch batch
+                && batch.items().stream().anyMatch(item -> item.consistency() == ForwardedCommand.APPEND)) {
+            return ForwardedCommand.APPEND_PROTOCOL;
         }
         boolean two = message instanceof ServeChunk
                 || message instanceof ChunkUnavailable

@@ -16,8 +16,8 @@ import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.memory.MemoryLogStore;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.testing.CommandProcessingFixture;
-import dev.huck.raft.core.testing.ManualCluster;
 import dev.huck.raft.core.testing.ManualCluster.TestNode;
+import dev.huck.raft.core.testing.ManualCluster;
 import dev.huck.raft.core.testing.QueueMachineTestBase.QueueMachine;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -134,10 +134,8 @@ final class GracefulShutdownTest {
                 null,
                 null,
                 null,
-                null,
-                shell.machines,
-                writer,
-                () -> {});
+                shell.newServer(),
+                writer::close);
         List<String> outcomes = new ArrayList<>();
         shutdown.close(error -> outcomes.add(error == null ? "closed" : error.getMessage()));
         shell.manualThread.run();

@@ -77,8 +77,8 @@ final class LogCompactorTest {
                 .start(ConsensusLimits.DEFAULT, new SplittableRandom(1), 0);
         BatchExecutor loop = new BatchExecutor(thread, thread::execute);
         SnapshotCoordinator snapshots =
-                new SnapshotCoordinator(host, 1, shell.snapshots, 1 << 20, shell.machines, steps::add, loop);
-        new LogCompactor(raft, steps::add, loop, shell.machines, snapshots, writer)
+                new SnapshotCoordinator(host, 1, shell.snapshots, 1 << 20, shell.newServer(), steps::add, loop);
+        new LogCompactor(raft, steps::add, loop, shell.newServer(), snapshots, writer)
                 .compact(isUrgent, () -> steps.add("done"));
         run();
     }

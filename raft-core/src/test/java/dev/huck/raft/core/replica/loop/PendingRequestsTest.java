@@ -6,23 +6,31 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.engine.ClientRequest;
+import dev.huck.raft.core.engine.RequestContext;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class PendingRequestsTest {
-    private final PendingRequests pending = new PendingRequests();
+    private final List<RequestContext> lost = new ArrayList<>();
+    private final PendingRequests pending = new PendingRequests(lost::add);
+
+    private record Proposed(long index, long term) implements RequestContext {
+        @Override
+        public String toString() {
+            return index + "/" + term;
+        }
+    }
 
     private void propose(long index, long term) {
-        ClientRequest write = (ClientRequest) Proxy.newProxyInstance(
-                ClientRequest.class.getClassLoader(),
-                new Class<?>[] {ClientRequest.class},
-                (self, method, arguments) -> index + "/" + term);
-        pending.proposed(new LogPosition(index, term), List.of(write), 0);
+        pending.proposed(new LogPosition(index, term), new Proposed(index, term), 0);
+    }
+
+    private String overwritten(long from) {
+        lost.clear();
+        pending.overwritten(from);
+        return lost.toString();
     }
 
     @Test
@@ -32,9 +40,9 @@ final class PendingRequestsTest {
         propose(6, 1);
         pending.endIteration();
         propose(7, 3);
-        assertEquals("[5/1, 6/1]", pending.overwritten(5).toString());
+        assertEquals("[5/1, 6/1]", overwritten(5));
         pending.endIteration();
-        assertEquals("[4/1, 7/3]", pending.overwritten(0).toString());
+        assertEquals("[4/1, 7/3]", overwritten(0));
         assertTrue(pending.isEmpty());
     }
 
@@ -43,9 +51,8 @@ final class PendingRequestsTest {
         propose(4, 1);
         propose(5, 1);
         propose(6, 2);
-        List<ClientRequest> lost = new ArrayList<>();
-        assertNull(pending.committed(new LogEntry(5, 2, LogEntryCodec.noop(0)), lost));
+        assertNull(pending.committed(new LogEntry(5, 2, LogEntryCodec.noop(0))));
         assertEquals("[4/1, 5/1]", lost.toString());
-        assertEquals("[6/2]", Arrays.toString(pending.committed(new LogEntry(6, 2, LogEntryCodec.noop(0)), lost)));
+        assertEquals(new Proposed(6, 2), pending.committed(new LogEntry(6, 2, LogEntryCodec.noop(0))));
     }
 }

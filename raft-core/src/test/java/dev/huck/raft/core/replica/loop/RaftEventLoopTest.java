@@ -14,8 +14,8 @@ import dev.huck.raft.core.model.message.MemberStatusMessage.StatusReply;
 import dev.huck.raft.core.model.message.MemberStatusMessage.StatusRequest;
 import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.node.RaftNode;
-import dev.huck.raft.core.testing.ManualCluster;
 import dev.huck.raft.core.testing.ManualCluster.TestNode;
+import dev.huck.raft.core.testing.ManualCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,8 +36,8 @@ final class RaftEventLoopTest {
         RaftNode leader = nodes.get(0).node;
         assertEquals(
                 leader.status().term(),
-                leader.asReplica().context().replicator().leaderTerm());
-        assertEquals(0, nodes.get(1).node.asReplica().context().replicator().leaderTerm());
+                leader.asReplica().context().proposer().state().leaderTerm());
+        assertEquals(0, nodes.get(1).node.asReplica().context().proposer().state().leaderTerm());
     }
 
     @Test

@@ -7,15 +7,15 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.consensus.RaftEffect.ReadSnapshotChunk;
 import dev.huck.raft.core.consensus.RaftEffect.StoreSnapshotChunk;
-import dev.huck.raft.core.consensus.RaftEvent;
 import dev.huck.raft.core.consensus.RaftEvent.SnapshotChunkRead;
 import dev.huck.raft.core.consensus.RaftEvent.SnapshotIntervalChanged;
+import dev.huck.raft.core.consensus.RaftEvent;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
 import dev.huck.raft.core.platform.jvm.FileSystemDisk;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
-import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.testing.CommandProcessingFixture;
 import dev.huck.raft.core.testing.ManualEventThread;
 import dev.huck.raft.core.testing.ScriptedRaftDriver;
@@ -42,7 +42,7 @@ final class SnapshotCoordinatorTest {
 
     private SnapshotCoordinator coordinator(Options.Builder options, SnapshotStore store) {
         ProcessResources host = ProcessResources.of(shell.environment, options.build(), null);
-        return new SnapshotCoordinator(host, 1, store, CHUNK_BYTES, shell.machines, events::add, thread::execute);
+        return new SnapshotCoordinator(host, 1, store, CHUNK_BYTES, shell.newServer(), events::add, thread::execute);
     }
 
     private static SnapshotInfo save(SnapshotStore store, int mebibytes) throws IOException {

@@ -75,7 +75,7 @@ class DivergenceDetectorTest {
             peers.setConfiguration(configuration);
             state.configured(configuration);
             agreement = new DivergenceDetector(
-                    peers, new BatchExecutor(machineThread, machineThread::execute), state, () -> wall, findings::add);
+                    new PeerDigestChannel(peers), new BatchExecutor(machineThread, machineThread::execute), state, () -> wall, findings::add);
             agreement.start();
         }
 

@@ -1,6 +1,5 @@
 package dev.huck.raft.testkit.solo;
 
-import dev.huck.raft.api.Command;
 import dev.huck.raft.api.ConfigurationInfo;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.MembershipChange;
@@ -8,15 +7,23 @@ import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.engine.ClientRequest;
 import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.engine.EngineTraits;
+import dev.huck.raft.core.engine.Proposal;
 import dev.huck.raft.core.engine.ReplicatedMachine;
+import dev.huck.raft.core.engine.ReplicationState;
 import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.engine.RequestContext;
+import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.platform.env.BatchExecutor;
+import dev.huck.raft.core.platform.env.BatchingQueue;
+import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.runtime.SnapshotScheduler;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,17 +33,35 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An in-memory log of a single node that commits every submitted command at once. It shows the minimum that another
+ * An in-memory log of a single node that commits every proposal at once. It shows the minimum that another
  * consensus engine has to implement.
  */
 final class SingleNodeReplicator implements Replicator, ClusterAdmin {
+    private static final int MAX_TASKS_PER_BATCH = 4096;
+    private static final ReplicationState LEADING =
+            ReplicationState.withoutIndexes(true, 1, 1, 1, Configuration.EMPTY, true);
+
     private final List<LogEntry> entries = new ArrayList<>();
     private final NodeEnvironment environment;
+    private final EventThread thread;
+    private final BatchingQueue<Runnable> inbox;
     private @Nullable ReplicatedMachine machine;
     private @Nullable SnapshotScheduler snapshots;
 
     SingleNodeReplicator(NodeEnvironment environment) {
         this.environment = environment;
+        this.thread = environment.newThread("loop");
+        this.inbox = new BatchingQueue<>(thread, MAX_TASKS_PER_BATCH, this::runBatch);
+    }
+
+    EngineTraits traits() {
+        return new EngineTraits(1, new BatchExecutor(thread, inbox::post), false, false);
+    }
+
+    private void runBatch(List<Runnable> tasks) {
+        tasks.forEach(Runnable::run);
+        machine().process(LEADING);
+        machine().endBatch();
     }
 
     void serve(ProcessResources host, ReplicatedMachine replicated) {
@@ -50,26 +75,25 @@ final class SingleNodeReplicator implements Replicator, ClusterAdmin {
     }
 
     @Override
-    public synchronized void submit(List<? extends ClientRequest> requests) {
-        for (ClientRequest request : requests) {
-            if (request.isWrite()) {
-                Command command = Objects.requireNonNull(request.command());
-                byte[] payload = LogEntryCodec.commands(environment.wallNanos(), 0, List.of(command));
-                LogEntry entry = new LogEntry(entries.size() + 1L, 1, payload);
-                entries.add(entry);
-                machine().apply(List.of(entry), List.<ClientRequest[]>of(new ClientRequest[] {request}));
-            } else {
-                machine().readReady(List.of(request), entries.size(), 0);
-            }
-        }
+    public ReplicationState propose(Proposal proposal) {
+        byte[] payload = LogEntryCodec.stamped(proposal.payload(), environment.wallNanos(), 0);
+        LogEntry entry = new LogEntry(entries.size() + 1L, 1, payload);
+        entries.add(entry);
+        machine().apply(List.of(entry), Collections.singletonList(proposal.context()));
+        return LEADING;
     }
 
     @Override
-    public synchronized void machineRestarted(long appliedIndex, long restoreIndex) {
-        List<LogEntry> again = List.copyOf(entries.subList((int) appliedIndex, entries.size()));
-        List<ClientRequest @Nullable []> noRequests = new ArrayList<>();
-        again.forEach(entry -> noRequests.add(null));
-        machine().apply(again, noRequests);
+    public void readIndex(RequestContext context, boolean anywhere, long deadline) {
+        machine().onReadIndex(context, entries.size());
+    }
+
+    @Override
+    public void machineRestarted(long appliedIndex, long restoreIndex) {
+        inbox.post(() -> {
+            List<LogEntry> again = List.copyOf(entries.subList((int) appliedIndex, entries.size()));
+            machine().apply(again, Collections.nCopies(again.size(), null));
+        });
     }
 
     @Override
@@ -88,11 +112,6 @@ final class SingleNodeReplicator implements Replicator, ClusterAdmin {
     }
 
     @Override
-    public synchronized void requestCommitIndex() {
-        machine().onCommitIndexConfirmed(entries.size(), environment.nanoTime());
-    }
-
-    @Override
     public NodeStatus status() {
         long at = machine().appliedIndex();
         ConfigurationInfo alone = new ConfigurationInfo(0, true, false, false, 1, 1);
@@ -102,43 +121,20 @@ final class SingleNodeReplicator implements Replicator, ClusterAdmin {
     // ---- a single node is always the leader and has no peers
 
     @Override
-    public boolean isLeaseValid(long term) {
-        return true;
+    public ReplicationState state() {
+        return LEADING;
     }
 
     @Override
-    public boolean isLeader() {
-        return true;
-    }
-
-    @Override
-    public boolean ownsAllBlockedCommands(long term) {
-        return true;
-    }
-
-    @Override
-    public long leaderWaitNanos() {
-        return 0;
-    }
-
-    @Override
-    public long commitIndexTimeoutNanos() {
-        return 0;
-    }
-
-    @Override
-    public long electionTimeoutMaxNanos() {
-        return 1_200_000_000L;
+    public String notLeaderError() {
+        throw new AssertionError("a single node always leads");
     }
 
     @Override
     public void applied(long index) {}
 
     @Override
-    public void machineFailed(Throwable cause, long index) {}
-
-    @Override
-    public void machineDistrusted() {}
+    public void machineFailed(@Nullable Throwable cause, long index) {}
 
     @Override
     public CompletionStage<Void> changeMembers(MembershipChange change) {

@@ -11,6 +11,7 @@ import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.runtime.ClientServingComponents;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -57,7 +58,7 @@ public final class SoloNode implements AutoCloseable {
             opened = ClientServingComponents.withEmptyLog(host, machines, snapshots, this::closeInBackground);
             clients = opened;
             SingleNodeReplicator log = new SingleNodeReplicator(environment);
-            machine = clients.openWithoutDigests(log, log, 1);
+            machine = clients.open(log, log, log.traits());
             log.serve(host, machine);
         } catch (IOException | RuntimeException e) {
             environment.close();
@@ -81,10 +82,10 @@ public final class SoloNode implements AutoCloseable {
 
     @Override
     public void close() {
-        machine.close(machineClosed::countDown);
+        machine.close(OptionalLong.empty(), machineClosed::countDown);
         try {
             // The state machine thread closes a state on disk, and must not be ended before that.
-            if (machine.isOnDisk() && !machineClosed.await(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+            if (machine.program().isOnDisk() && !machineClosed.await(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 LOG.warn("the state on disk is not closed, because a command is still running");
             }
         } catch (InterruptedException e) {

@@ -1,9 +1,9 @@
 package dev.huck.raft.core.group.memory;
 
 import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.MemorySharing;
 import dev.huck.raft.api.MemorySharing.Grant;
 import dev.huck.raft.api.MemorySharing.Usage;
+import dev.huck.raft.api.MemorySharing;
 import dev.huck.raft.core.group.placement.DirectoryClient;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.jvm.HeapMonitor;
@@ -215,7 +215,7 @@ public final class MemoryAgent {
     /** A node that is down or has no replica can't raise its grant, and grants again when it returns. */
     private static void revokeAbsentNode(Measured group) {
         SharedConnectionContext context = group.replica().context();
-        if (group.usage().grants().isEmpty() || !context.replicator().isLeader()) {
+        if (group.usage().grants().isEmpty() || !context.proposer().state().isLeader()) {
             return;
         }
         List<String> responsive = context.cluster().status().members().stream()

@@ -87,7 +87,7 @@ public final class ShardAgent {
     }
 
     public void reconcile(GroupDirectory current, GroupRecord group, int shard) {
-        long term = replica.context().replicator().leaderTerm();
+        long term = replica.context().proposer().state().leaderTerm();
         canDropDuplicates = directory.protocol() >= GroupDirectory.EXTENDED_PROTOCOL;
         if (term != seenTerm) {
             seenTerm = term;

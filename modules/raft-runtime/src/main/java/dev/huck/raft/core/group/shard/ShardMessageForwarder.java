@@ -45,7 +45,7 @@ final class ShardMessageForwarder {
 
     void onPublished(PublishedMessage message, long index, int ordinal) {
         if (!canDropDuplicates.getAsBoolean()) {
-            if (replica.context().replicator().isLeader() && !message.isGap()) {
+            if (replica.context().proposer().state().isLeader() && !message.isGap()) {
                 publisher.write(InternalLogCommands.publish(message.channel(), message.content(), message.isSharded()));
             }
             return;
@@ -69,7 +69,7 @@ final class ShardMessageForwarder {
             return;
         }
         undelivered.prune(now());
-        boolean isLeader = replica.context().replicator().leaderTerm() != 0;
+        boolean isLeader = replica.context().proposer().state().leaderTerm() != 0;
         List<PublishedMessage> messages = undelivered.nextBatch(isLeader);
         if (!messages.isEmpty()) {
             Batch started = new Batch();

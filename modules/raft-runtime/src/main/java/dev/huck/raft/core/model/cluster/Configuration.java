@@ -370,4 +370,9 @@ public record Configuration(long index, List<Member> members, Settings settings,
     public ConfigurationInfo describe(long commitIndex) {
         return new ConfigurationInfo(index, index <= commitIndex, isJoint(), isPlanned(), protocol(), machine);
     }
+
+    /** Whether a node has been removed from the cluster, or has not joined it, so that it will not find a leader. */
+    public boolean lacks(long storeId) {
+        return !members.isEmpty() && member(storeId) == null;
+    }
 }

@@ -1,6 +1,7 @@
 package dev.huck.raft.core.model.message;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Consistency;
 import java.util.List;
 
 /**
@@ -19,6 +20,31 @@ public sealed interface ForwardingMessage extends PeerMessage {
 
     /** @return the receiver's store id */
     long to();
+
+    /** A visitor with one method for each record type. */
+    interface Handler {
+        void on(OpenLink request);
+
+        void on(LinkOpened reply);
+
+        void on(CommandBatch commands);
+
+        void on(ReplyBatch answers);
+
+        void on(LinkClosed notice);
+
+        void on(ClientDisconnected notice);
+
+        void on(OutstandingCommands notice);
+    }
+
+    /** Calls the handler's method for this record type. */
+    void handle(Handler handler);
+
+    @Override
+    default void handle(PeerMessage.Handler handler) {
+        handler.on(this);
+    }
 
     /**
      * A follower's request to open a forwarding link to the leader.
@@ -50,12 +76,24 @@ public sealed interface ForwardingMessage extends PeerMessage {
      * One client command that a follower forwards to the leader.
      *
      * @param connection the client's connection at the follower, unique in the follower's run
-     * @param consistency the consistency of a read, as its position in {@code LOW, MEDIUM, HIGH}; -1 for a write
+     * @param consistency the consistency of a read, as its position in {@link #LEVELS}; else {@link #WRITE} or {@link #APPEND}
      * @param detail for a read, the index that the state machine must have applied first; for a write, the number by
      *     which the follower recognizes the write in the log ({@code CommandOrigin}), or 0
      * @param rank the rank of a blocking write ({@code ClientRequest.rank}), from protocol 3 on; else 0
      */
-    record ForwardedCommand(long connection, int consistency, long detail, long rank, Command command) {}
+    record ForwardedCommand(long connection, int consistency, long detail, long rank, Command command) {
+        /** A write that the leader runs for a proxy client, and answers. */
+        public static final int WRITE = -1;
+
+        /** A write with an origin that the leader only appends to the log. The leader replies only with an error. */
+        public static final int APPEND = -3;
+
+        /** The first version of the protocol that has {@link #APPEND}. */
+        public static final int APPEND_PROTOCOL = 6;
+
+        /** The consistency levels by their code on the wire, which is the list index; so the order must not change. */
+        public static final List<Consistency> LEVELS = List.of(Consistency.LOW, Consistency.MEDIUM, Consistency.HIGH);
+    }
 
     /**
      * A batch of forwarded commands, in the order in which they have to take effect.

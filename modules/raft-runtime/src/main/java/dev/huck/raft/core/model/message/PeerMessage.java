@@ -33,19 +33,7 @@ public sealed interface PeerMessage
 
         void on(MemberStatusMessage.StatusReply answer);
 
-        void on(ForwardingMessage.OpenLink request);
-
-        void on(ForwardingMessage.LinkOpened reply);
-
-        void on(ForwardingMessage.CommandBatch commands);
-
-        void on(ForwardingMessage.ReplyBatch answers);
-
-        void on(ForwardingMessage.LinkClosed notice);
-
-        void on(ForwardingMessage.ClientDisconnected notice);
-
-        void on(ForwardingMessage.OutstandingCommands notice);
+        void on(ForwardingMessage forwarding);
 
         void on(DigestMessage comparison);
 

@@ -2,16 +2,16 @@ package dev.huck.raft.core.server.apply;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.server.divergence.StateComparer;
+import dev.huck.raft.core.server.request.Proposer;
 import java.util.concurrent.CompletionStage;
 
 /** Gives the {@link StateComparer} access to the group's log. */
-record ComparisonLog(Replicator replicator, ReadBarrier barrier, ConnectedClients clients)
+record ComparisonLog(Proposer proposer, ReadBarrier barrier, ConnectedClients clients)
         implements StateComparer.Log {
     @Override
     public boolean isLeader() {
-        return replicator.isLeader();
+        return proposer.state().isLeader();
     }
 
     @Override

@@ -1,11 +1,11 @@
 package dev.huck.raft.core.server.apply;
 
 import dev.huck.raft.api.Client;
-import dev.huck.raft.core.engine.ForwardedClient;
-import dev.huck.raft.core.engine.ForwardedConnection;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.machine.InternalClient;
 import dev.huck.raft.core.server.machine.InternalClients;
+import dev.huck.raft.core.server.request.ForwardedClient;
+import dev.huck.raft.core.server.request.ForwardedConnection;
 import org.jspecify.annotations.Nullable;
 
 /** The operations that the state machine thread needs from the code that owns the connections. Thread-safe, unless stated otherwise. */

@@ -1,10 +1,10 @@
 package dev.huck.raft.core.server.apply;
 
-import dev.huck.raft.core.engine.ClientRequest;
 import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationState;
 import dev.huck.raft.core.server.queue.QueuedRead;
 import dev.huck.raft.core.server.queue.ReplyQueue;
+import dev.huck.raft.core.server.request.ClientRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -2,7 +2,6 @@ package dev.huck.raft.core.server.apply;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.spi.LogEntry;
-import dev.huck.raft.core.engine.ClientRequest;
 import dev.huck.raft.core.model.entry.EntryCommandReader;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.server.blocking.BlockedClients;
@@ -22,6 +21,7 @@ import dev.huck.raft.core.server.program.IncompatibleProgramException;
 import dev.huck.raft.core.server.queue.CommandLatencyRecorder;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.QueuedWrite;
+import dev.huck.raft.core.server.request.ClientRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -161,6 +161,9 @@ final class EntryApplier implements EntryExecutor.Listener {
         if (!(operation instanceof QueuedWrite write) || !writes.answer(write, call, context)) {
             writes.run(call, context);
             times.pause();
+        }
+        if (operation != null) {
+            operation.markApplied();
         }
         if (context.observer().hasAuditedCommands()) {
             context.observer()

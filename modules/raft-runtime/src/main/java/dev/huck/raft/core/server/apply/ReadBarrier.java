@@ -1,10 +1,10 @@
 package dev.huck.raft.core.server.apply;
 
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.server.machine.StalenessTracker;
+import dev.huck.raft.core.server.request.Proposer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +19,7 @@ public record ReadBarrier(
         NodeEnvironment environment,
         EventThread thread,
         StalenessTracker staleness,
-        Replicator replicator,
+        Proposer proposer,
         long timeoutNanos) {
     private static final long RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long FIRST_RECHECK_NANOS = TimeUnit.MICROSECONDS.toNanos(250);
@@ -52,7 +52,7 @@ public record ReadBarrier(
                     "CLUSTERDOWN no leader has confirmed that this node has the latest writes: " + advice));
         } else {
             if (!staleness.willBeFreshAsOf(since)) {
-                replicator.requestCommitIndex();
+                proposer.requestCommitIndex();
             }
             thread.schedule(recheck, () -> check(since, within, Math.min(2 * recheck, RECHECK_NANOS), advice, passed));
         }

@@ -6,7 +6,6 @@ import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.ReplySink;
-import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
 import dev.huck.raft.core.model.coverage.CoverageMark;
@@ -18,12 +17,13 @@ import dev.huck.raft.core.server.machine.ReplicatedTimeTickScheduler;
 import dev.huck.raft.core.server.machine.StalenessTracker;
 import dev.huck.raft.core.server.pubsub.KeyTracker;
 import dev.huck.raft.core.server.queue.CommandLatencyRecorder;
-import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationState;
 import dev.huck.raft.core.server.queue.QueuedClientCommand.Tracking;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.QueuedRead;
 import dev.huck.raft.core.server.queue.QueuedWrite;
 import dev.huck.raft.core.server.queue.ReplyQueue;
+import dev.huck.raft.core.server.request.Proposer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -53,7 +53,7 @@ final class ReadExecutor {
     private final List<Command> prefetched = new ArrayList<>(PREFETCHED_READS);
     private final ConnectionsAwaitingProcessing pending;
     private final ReplicatedState state;
-    private final Replicator replicator;
+    private final Proposer proposer;
     private final NodeMetrics metrics;
     private final CommandLatencyRecorder times;
     private final NodeEnvironment environment;
@@ -66,7 +66,7 @@ final class ReadExecutor {
     ReadExecutor(
             ConnectionsAwaitingProcessing pending,
             ReplicatedState state,
-            Replicator replicator,
+            Proposer proposer,
             NodeMetrics metrics,
             CommandLatencyRecorder times,
             NodeEnvironment environment,
@@ -75,7 +75,7 @@ final class ReadExecutor {
             Options options) {
         this.pending = pending;
         this.state = state;
-        this.replicator = replicator;
+        this.proposer = proposer;
         this.metrics = metrics;
         this.times = times;
         this.environment = environment;
@@ -177,13 +177,13 @@ final class ReadExecutor {
         }
         if (read.consistency() == Consistency.MEDIUM
                 && read.leaseTerm() != 0
-                && !replicator.isLeaseValid(read.leaseTerm())) {
+                && !proposer.isLeaseValid(read.leaseTerm())) {
             // The node may have been paused since the lease was checked, and a new leader may have committed later
             // writes.
             CoverageMark.LEASE_EXPIRES_DURING_READ.reach();
             sink.rewind(mark);
             read.awaitConfirmation();
-            replicator.submit(List.of(read));
+            proposer.submit(List.of(read));
             return false;
         }
         state.observer().end(false);
@@ -233,19 +233,19 @@ final class ReadExecutor {
         if (read.maxStale < 0 || read.consistency() != Consistency.LOW) {
             return false;
         }
-        isOverdue(read, replicator.commitIndexTimeoutNanos()); // Called to record the time of the first check.
+        isOverdue(read, proposer.state().settings().electionMinNanos()); // Called to record the time of the first check.
         long since = read.laggingSince - read.maxStale;
         if (staleness.isFreshAsOf(since)) {
             return false;
         }
         if (!staleness.willBeFreshAsOf(since)) {
-            replicator.requestCommitIndex();
+            proposer.requestCommitIndex();
         }
         return true;
     }
 
     private String stalenessError(QueuedRead read) {
-        return isOverdue(read, replicator.commitIndexTimeoutNanos())
+        return isOverdue(read, proposer.state().settings().electionMinNanos())
                 ? "CLUSTERDOWN this node " + staleness.describeAge(environment.nanoTime())
                         + ", but the read allows at most "
                         + read.maxStale / 1_000_000

@@ -7,8 +7,6 @@ import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Redirect;
 import dev.huck.raft.api.internal.HashSlot;
-import dev.huck.raft.core.engine.ReplicationErrors;
-import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.entry.EntryCommandReader;
 import dev.huck.raft.core.model.entry.PartTag;
@@ -16,18 +14,20 @@ import dev.huck.raft.core.model.entry.SessionTag;
 import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.server.blocking.BlockedClients;
 import dev.huck.raft.core.server.forwarding.ForwardedWriteTracker;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.ReplicatedTimeTickScheduler;
 import dev.huck.raft.core.server.machine.ShardingHooks;
-import dev.huck.raft.core.server.queue.ForwardingState;
-import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationState;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.QueuedLocalCommand;
 import dev.huck.raft.core.server.queue.QueuedRead;
 import dev.huck.raft.core.server.queue.QueuedWrite;
 import dev.huck.raft.core.server.queue.ReplyQueue;
+import dev.huck.raft.core.server.request.Proposer;
+import dev.huck.raft.core.server.request.ReplicationErrors;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -51,7 +51,7 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
     private final BlockedClients blockedClients;
     private final NodeMetrics metrics;
     private final ReplicatedState state;
-    private final Replicator replicator;
+    private final Proposer proposer;
     private final BatchExecutor inbox;
     private final NodeEnvironment environment;
     private final Redirect redirect;
@@ -60,29 +60,41 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
     private final long requestTimeout;
     private final ForwardedWriteTracker forwarded;
 
+    private enum Destination {
+        THIS_NODE,
+        LEADERS_LOG,
+        LEADERS_PROXY,
+        /** The command must wait for earlier commands of its connection. */
+        NONE_YET
+    }
+
     /** @param store this node's store id */
     ReplicationRequestDispatcher(
+            ProcessResources host,
             ConnectionsAwaitingProcessing pending,
             ReplicatedTimeTickScheduler tickScheduler,
-            NodeMetrics metrics,
             ReplicatedState state,
-            Replicator replicator,
+            Proposer proposer,
             BatchExecutor inbox,
-            NodeEnvironment environment,
-            Options options,
             long store) {
+        Options options = host.options();
+        this.environment = host.environment();
         this.pending = pending;
-        this.blockedClients = new BlockedClients(state, replicator, inbox, environment, tickScheduler, this);
-        this.metrics = metrics;
+        this.blockedClients = new BlockedClients(state, proposer, inbox, environment, tickScheduler, this);
+        this.metrics = host.metrics();
         this.state = state;
-        this.replicator = replicator;
+        this.proposer = proposer;
         this.inbox = inbox;
-        this.environment = environment;
+        
         this.redirect = options.redirect();
         this.followerReads = options.followerReads();
         this.leaderWaitNanos = options.leaderPatience().toNanos();
         this.requestTimeout = options.requestTimeout().toNanos();
         this.forwarded = new ForwardedWriteTracker(state, environment, store, requestTimeout);
+    }
+
+    ForwardedWriteTracker forwarded() {
+        return forwarded;
     }
 
     BlockedClients blockedClients() {
@@ -119,19 +131,16 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
                     pending.defer(replies);
                     break;
                 }
-                boolean forward = replies.isForwardedBy(replicator)
-                        && !(next instanceof QueuedRead read && isServedLocally(read));
-                boolean overtakesReads = forward && next.readsBefore > replies.isolatedReads;
-                if (overtakesReads && (next.holdsBackLater || !forwarded.canRecognize(next))) {
+                Destination to = destinationOf(next);
+                if (to == Destination.NONE_YET) {
                     break;
                 }
                 if (next.holdsBackLater && !next.wasReturned()) {
                     next.blocking().setFirstSentAt(now);
                 }
-                next.markSent(
-                        forward ? new ForwardingState(next.command(), overtakesReads, forwarded.gaps()) : null,
-                        now - next.startedAt >= leaderWaitNanos);
-                if (forward) {
+                next.markSent(now - next.startedAt >= leaderWaitNanos);
+                if (to != Destination.THIS_NODE) {
+                    next.markForwarded(to == Destination.LEADERS_LOG);
                     forwarded.track(next);
                 } else if (next.holdsBackLater) {
                     // The command may be committed after it has timed out, and then pop an element.
@@ -143,9 +152,44 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
             replies.holdBack(next);
         }
         if (!submitted.isEmpty()) {
-            replicator.submit(submitted);
+            proposer.submit(submitted);
         }
         replies.removeUndispatched(before - replies.undispatched.size());
+    }
+
+    /**
+     * Chooses where a command goes. Appended writes and a proxy's commands take different ways at the leader, so a connection never has
+     * both kinds in flight.
+     */
+    private Destination destinationOf(QueuedClientCommand next) {
+        ReplyQueue replies = next.replies;
+        if (!replies.isForwardedBy(proposer) || (next instanceof QueuedRead read && isServedLocally(read))) {
+            return Destination.THIS_NODE;
+        }
+        boolean isPlainWrite = !next.holdsBackLater && forwarded.canRecognize(next);
+        if (!isPlainWrite && next.followsUnansweredRead()) {
+            return Destination.NONE_YET;
+        }
+        if (replies.hasProxied()) {
+            return Destination.LEADERS_PROXY;
+        }
+        if (isPlainWrite && proposer.answersForwardedWrites()) {
+            return Destination.LEADERS_LOG;
+        }
+        if (!followsAppendedWrite(next)) {
+            return Destination.LEADERS_PROXY;
+        }
+        return next.isWrite() ? Destination.NONE_YET : Destination.THIS_NODE;
+    }
+
+    /** Whether an earlier write of the connection was forwarded for appending, and is not answered. */
+    private static boolean followsAppendedWrite(QueuedClientCommand next) {
+        for (QueuedClientCommand each = next.replies.queue.head(); each != null && each != next; each = each.next) {
+            if (each.isAppended()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -158,7 +202,7 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
     }
 
     private boolean waitsForLeader(QueuedClientCommand next) {
-        return next.replies.waitsForLeaders() && environment.nanoTime() - next.startedAt < replicator.leaderWaitNanos();
+        return next.replies.waitsForLeaders() && environment.nanoTime() - next.startedAt < proposer.leaderWaitNanos();
     }
 
     /**

@@ -1,7 +1,6 @@
 package dev.huck.raft.core.server.apply;
 
 import dev.huck.raft.api.spi.ReplySink;
-import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
 import dev.huck.raft.core.engine.reply.RecordedReply;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
@@ -12,19 +11,20 @@ import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.server.blocking.BlockedClients;
 import dev.huck.raft.core.server.blocking.DeliveryAckSender;
 import dev.huck.raft.core.server.forwarding.ForwardedWriteTracker;
-import dev.huck.raft.core.server.forwarding.HeldLeaderReplies;
 import dev.huck.raft.core.server.machine.CommandPosition;
 import dev.huck.raft.core.server.machine.ReplicatedState;
+import dev.huck.raft.core.server.proxy.HeldLeaderReplies;
 import dev.huck.raft.core.server.pubsub.KeyTracker;
 import dev.huck.raft.core.server.queue.CommandLatencyRecorder;
-import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationState;
 import dev.huck.raft.core.server.queue.QueuedClientCommand.Tracking;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.QueuedLocalCommand;
 import dev.huck.raft.core.server.queue.QueuedRead;
 import dev.huck.raft.core.server.queue.QueuedWrite;
 import dev.huck.raft.core.server.queue.ReplyDeliveryListener;
 import dev.huck.raft.core.server.queue.ReplyQueue;
+import dev.huck.raft.core.server.request.Proposer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 
@@ -58,7 +58,7 @@ public final class ReplyScheduler {
     private static final long MAX_BYTES_PER_BATCH = 8 << 20;
 
     private final ReplicatedState state;
-    private final Replicator replicator;
+    private final Proposer proposer;
     private final BatchExecutor inbox;
     private final NodeEnvironment environment;
     private final ConnectionsAwaitingProcessing pending;
@@ -79,7 +79,7 @@ public final class ReplyScheduler {
 
     ReplyScheduler(
             ReplicatedState state,
-            Replicator replicator,
+            Proposer proposer,
             BatchExecutor inbox,
             NodeEnvironment environment,
             ConnectionsAwaitingProcessing pending,
@@ -89,7 +89,7 @@ public final class ReplyScheduler {
             DeliveryAckSender deliveryAcks,
             KeyTracker keyTracker) {
         this.state = state;
-        this.replicator = replicator;
+        this.proposer = proposer;
         this.inbox = inbox;
         this.environment = environment;
         this.pending = pending;
@@ -105,7 +105,7 @@ public final class ReplyScheduler {
     void onCommitIndexConfirmed(long index, long at) {
         reads.staleness().addConfirmation(index, at);
         if (heldLeaderReplies.hasReplyAfter(index)) {
-            replicator.requestCommitIndex();
+            proposer.requestCommitIndex();
         }
         pending.requestRecheck();
     }
@@ -134,7 +134,7 @@ public final class ReplyScheduler {
                 && (ForwardedWriteTracker.isAnsweredLocally(operation) || needsKeyTracking(operation))) {
             heldLeaderReplies.hold(operation, index, reply, environment.nanoTime());
             // A leader of an older version announces the commit only with its next heartbeat.
-            replicator.requestCommitIndex();
+            proposer.requestCommitIndex();
         } else {
             relay(operation, index, reply);
         }
@@ -234,7 +234,7 @@ public final class ReplyScheduler {
     void failForDepartedClient(QueuedClientCommand write) {
         if (write.state() == OperationState.WAITING) {
             if (write.isForwarded()) {
-                replicator.onClientLeft(write);
+                proposer.onClientLeft(write);
             }
             dispatcher.failUndispatched(write.replies);
             waiting.markOrphaned(write);
@@ -456,7 +456,7 @@ public final class ReplyScheduler {
                 && head.state() == OperationState.WAITING
                 && head.blocking().markLeaderNotified()) {
             dispatcher.failUndispatched(head.replies);
-            replicator.onClientLeft(head);
+            proposer.onClientLeft(head);
         }
         if (head.state() == OperationState.DONE) {
             waiting.markOrphaned(head);

@@ -37,6 +37,7 @@ import dev.huck.raft.core.server.pubsub.SubscriberCountReporter;
 import dev.huck.raft.core.server.pubsub.SubscriptionRegistry;
 import dev.huck.raft.core.server.queue.CommandLatencyRecorder;
 import dev.huck.raft.core.server.queue.ReplyQueue;
+import dev.huck.raft.core.server.request.Proposer;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -82,8 +83,9 @@ final class StateMachineComponents {
         NodeEnvironment env = shared.host().environment();
         Options options = shared.host().options();
         NodeMetrics metrics = shared.host().metrics();
-        Replicator replicator = shared.replicator();
-        long self = shared.digestChannel().self();
+        Replicator replicator = shared.engine().replicator();
+        Proposer proposer = shared.engine().proposer();
+        long self = shared.engine().digestChannel().self();
         long timeout = options.requestTimeout().toNanos();
         users = shared.users();
         pubSub = shared.pubSub();
@@ -96,7 +98,7 @@ final class StateMachineComponents {
         WriteExecutor executor =
                 new WriteExecutor(() -> state.clients().schemas().recorded());
         persistence = new StatePersistence(state, shared, executor, thread, snapshotThread, clients);
-        tickScheduler = new ReplicatedTimeTickScheduler(shared.host(), inbox, state, executor, replicator, clients);
+        tickScheduler = new ReplicatedTimeTickScheduler(shared.host(), inbox, state, executor, proposer, clients);
         state.proposeTo(new ProposedWriteSender(thread, state, clients::openInternal)::schedule);
         deliveryAcks = new DeliveryAckSender(thread, env::nanoTime, clients);
         elementRestorer = new UndeliveredPopRestorer(thread, clients);
@@ -104,20 +106,20 @@ final class StateMachineComponents {
         pending = new ConnectionsAwaitingProcessing(inbox);
         CommandLatencyRecorder times = new CommandLatencyRecorder(metrics, shared.counters().slowLog, state, env);
         dispatcher = new ReplicationRequestDispatcher(
-                pending, tickScheduler, metrics, state, replicator, inbox, env, options, self);
+                shared.host(), pending, tickScheduler, state, proposer, inbox, self);
         long trackingBytes = env.memoryBudget(options.memoryBudgetBytes()) / 2;
         keyTracker = new KeyTracker(state, this::push, shared.counters()::trackingLimit, () -> shared.counters()
                 .shareOf(trackingBytes));
         ReadExecutor reads =
-                new ReadExecutor(pending, state, replicator, metrics, times, env, tickScheduler, keyTracker, options);
-        cacheWatchdog = new StaleCacheWatchdog(keyTracker, state, reads.staleness(), replicator, env::nanoTime, inbox);
-        readBarrier = new ReadBarrier(env, thread, reads.staleness(), replicator, timeout);
+                new ReadExecutor(pending, state, proposer, metrics, times, env, tickScheduler, keyTracker, options);
+        cacheWatchdog = new StaleCacheWatchdog(keyTracker, state, reads.staleness(), proposer, env::nanoTime, inbox);
+        readBarrier = new ReadBarrier(env, thread, reads.staleness(), proposer, timeout);
         replyScheduler = new ReplyScheduler(
-                state, replicator, inbox, env, pending, dispatcher, reads, times, deliveryAcks, keyTracker);
+                state, proposer, inbox, env, pending, dispatcher, reads, times, deliveryAcks, keyTracker);
 
         SubscriptionRegistry subscriptions = pubSub.subscriptions();
         subscriberReporter = new SubscriberCountReporter(
-                self, env.wallNanos(), state, subscriptions, inbox, clients, shared.cluster());
+                self, env.wallNanos(), state, subscriptions, inbox, clients, shared.engine().cluster());
         CommittedCommandRunner commands = new CommittedCommandRunner(
                 state,
                 executor,
@@ -142,13 +144,13 @@ final class StateMachineComponents {
                 shared.host().checksumCost());
         comparer = new StateComparer(
                 shared.host(),
-                shared.digestChannel(),
+                shared.engine().digestChannel(),
                 inbox,
                 state,
                 checksums,
                 rebuilder,
-                new ComparisonLog(replicator, readBarrier, clients));
-        failedSteps = new FailedStepResolver(self, state, executor.policies(), rebuilder, replicator, clients, inbox);
+                new ComparisonLog(proposer, readBarrier, clients));
+        failedSteps = new FailedStepResolver(shared.engine().traits(), state, executor.policies(), rebuilder, replicator, clients, inbox);
         awaitingReplay = new WritesAwaitingReplay(dispatcher, inbox, timeout);
         entries = new EntryApplier(
                 state,
@@ -165,9 +167,9 @@ final class StateMachineComponents {
                 awaitingReplay,
                 metrics,
                 listener);
-        health = new StateMachineHealth(env, thread, state, replicator, rebuilder, entries.stuckCommandDetector());
+        health = new StateMachineHealth(env, thread, state, shared.engine().traits().eventLoop().thread(), rebuilder, entries.stuckCommandDetector());
         divergenceDetector =
-                new DivergenceDetector(shared.digestChannel(), inbox, state, env::wallNanos, rebuilder::onDivergence);
+                new DivergenceDetector(shared.engine().digestChannel(), inbox, state, env::wallNanos, rebuilder::onDivergence);
         divergenceDetector.onMatch(member -> {
             metrics.add("digests_matched", 1);
             divergence.onEqualResults(member);
@@ -180,7 +182,7 @@ final class StateMachineComponents {
                 shared.host().heap(),
                 shared.host().disk().budget(),
                 state,
-                () -> replicator.isLeader() || (options.forward() && !replicator.forwards()));
+                () -> proposer.state().isLeader() || (options.forward() && !proposer.forwards()));
     }
 
     private void push(ReplyQueue replies, Consumer<ReplySink> message) {

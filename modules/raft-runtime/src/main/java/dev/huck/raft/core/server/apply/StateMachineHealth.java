@@ -1,7 +1,6 @@
 package dev.huck.raft.core.server.apply;
 
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.env.StallTimer;
@@ -22,7 +21,7 @@ public final class StateMachineHealth {
     private final NodeEnvironment environment;
     private final EventThread thread;
     private final ReplicatedState state;
-    private final Replicator replicator;
+    private final EventThread eventLoop;
     private final StateMachineRebuilder rebuilder;
     private final StuckCommandDetector stuckCommands;
 
@@ -30,13 +29,13 @@ public final class StateMachineHealth {
             NodeEnvironment environment,
             EventThread thread,
             ReplicatedState state,
-            Replicator replicator,
+            EventThread eventLoop,
             StateMachineRebuilder rebuilder,
             StuckCommandDetector stuckCommands) {
         this.environment = environment;
         this.thread = thread;
         this.state = state;
-        this.replicator = replicator;
+        this.eventLoop = eventLoop;
         this.rebuilder = rebuilder;
         this.stuckCommands = stuckCommands;
         DiskStateKeeper disk = state.disk();
@@ -51,12 +50,12 @@ public final class StateMachineHealth {
 
     /** Whether the caller runs on the state machine thread or on the event loop, which commands need. */
     public boolean isOnEngineThread() {
-        return thread.isCurrent() || replicator.isOnEventLoop();
+        return thread.isCurrent() || eventLoop.isCurrent();
     }
 
     /** Whether the caller runs on the engine's event loop. */
     public boolean isOnEventLoop() {
-        return replicator.isOnEventLoop();
+        return eventLoop.isCurrent();
     }
 
     /** Runs a listener or callback of the application at once, and times it if it occupies the state machine thread. */

@@ -2,7 +2,6 @@ package dev.huck.raft.core.server.apply;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
-import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
@@ -13,13 +12,8 @@ import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.api.spi.TrackingOptions;
-import dev.huck.raft.core.engine.ClientRequest;
-import dev.huck.raft.core.engine.ClusterAdmin;
-import dev.huck.raft.core.engine.ForwardedClient;
-import dev.huck.raft.core.engine.ForwardedConnection;
 import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.engine.Replicator;
-import dev.huck.raft.core.engine.StateDigestChannel;
 import dev.huck.raft.core.model.message.DigestMessage;
 import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
@@ -32,6 +26,7 @@ import dev.huck.raft.core.server.acl.Authenticator;
 import dev.huck.raft.core.server.divergence.StateComparer;
 import dev.huck.raft.core.server.machine.CommandPosition;
 import dev.huck.raft.core.server.machine.DiskStateKeeper;
+import dev.huck.raft.core.server.machine.FailedStepCommand;
 import dev.huck.raft.core.server.machine.InternalLogCommands;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.ReplicatedStateListener;
@@ -42,6 +37,10 @@ import dev.huck.raft.core.server.pubsub.PubSubService;
 import dev.huck.raft.core.server.pubsub.SubscriberCountReporter;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.ReplyQueue;
+import dev.huck.raft.core.server.request.ClientRequest;
+import dev.huck.raft.core.server.request.ForwardedClient;
+import dev.huck.raft.core.server.request.ForwardedConnection;
+import dev.huck.raft.core.server.request.RequestOutcomes;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -56,9 +55,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The methods queue work and return; the thread processes the work in batches. A write is answered when it is
  * applied, and any other command when it reaches the head of its connection's queue. A queue is processed at the end of
- * a batch, and also before a write of the same connection is applied, so that no pending read sees a later write.
+ * a batch, and also before a write of the same connection is applied, so that no pending read sees a later write. The methods for
+ * the engine are described in {@link ReplicatedMachine}.
  */
-public final class StateMachineRunner implements ReplicatedMachine {
+public final class StateMachineRunner implements RequestOutcomes {
     private final StateMachineComponents parts;
     private final NodeEnvironment environment;
     private final BatchExecutor inbox;
@@ -86,9 +86,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
      */
     public record Dependencies(
             ProcessResources host,
-            Replicator replicator,
-            ClusterAdmin cluster,
-            StateDigestChannel digestChannel,
+            EngineAccess engine,
             SnapshotStore snapshots,
             ClientCounters counters,
             AuthenticationUserTable users,
@@ -100,7 +98,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
     public StateMachineRunner(ReplicatedState state, Dependencies shared, ConnectedClients clients) {
         this.environment = shared.host().environment();
         this.state = state;
-        this.replicator = shared.replicator();
+        this.replicator = shared.engine().replicator();
         this.clients = clients;
         this.metrics = shared.host().metrics();
         this.defaultConsistency = shared.host().options().consistency();
@@ -137,7 +135,6 @@ public final class StateMachineRunner implements ReplicatedMachine {
         state.onLargeRestore(table -> {});
     }
 
-    @Override
     public void start(long logged) {
         inbox.execute(() -> {
             parts.pubSub.subscriptions().applied(logged);
@@ -149,7 +146,6 @@ public final class StateMachineRunner implements ReplicatedMachine {
         parts.divergenceDetector.start();
     }
 
-    @Override
     public void onDigestMessage(DigestMessage message, String sender) {
         inbox.execute(() -> message.handle(new DigestMessage.Handler() {
             @Override
@@ -179,7 +175,6 @@ public final class StateMachineRunner implements ReplicatedMachine {
         }));
     }
 
-    @Override
     public long appliedIndex() {
         return appliedIndex;
     }
@@ -197,11 +192,6 @@ public final class StateMachineRunner implements ReplicatedMachine {
     /** Returns the term of the last applied entry; 0 until an entry is applied. Thread-safe. */
     public long appliedTerm() {
         return appliedTerm;
-    }
-
-    @Override
-    public void checkForStuckCommand(long now) {
-        parts.health.checkForStuckCommand(now);
     }
 
     /** Whether the state machine is in service and has the state of the published directory. State machine thread only. */
@@ -235,7 +225,6 @@ public final class StateMachineRunner implements ReplicatedMachine {
         return parts.directory;
     }
 
-    @Override
     public boolean isDelayedByAnotherGroup() {
         return parts.thread.isUsedByAnother();
     }
@@ -250,15 +239,17 @@ public final class StateMachineRunner implements ReplicatedMachine {
         return parts.tickScheduler.now();
     }
 
-    @Override
-    @Nullable
-    public String outOfServiceError() {
+    /** Returns the error reply for clients while the state machine is out of service; null while it is in service. */
+    public @Nullable String outOfServiceError() {
         return state.outOfServiceError();
     }
 
-    /** Returns the error for a write that must not be proposed now; null for any other write. Thread-safe. */
-    public @Nullable String rejectionFor(Command write) {
-        return parts.heap.rejectionFor(write);
+    @Override
+    public @Nullable String refusalOf(Command write) {
+        String refusal = state.outOfServiceError();
+        refusal = refusal == null ? parts.heap.rejectionFor(write) : refusal;
+        // The decision about a failed step must reach the log, as it brings the state machine back into service.
+        return refusal != null && FailedStepCommand.decode(write) == null ? refusal : null;
     }
 
     /** Returns the replicated time of the last applied write. State machine thread only. */
@@ -282,6 +273,14 @@ public final class StateMachineRunner implements ReplicatedMachine {
         inbox.execute(() -> parts.dispatcher.dispatch(replies, operations));
     }
 
+    /**
+     * Makes writes {@linkplain ClientRequest#isAppended appended} writes of a follower, before they are queued or submitted. Called by the
+     * connection's thread.
+     */
+    public void forwardForAppending(List<QueuedClientCommand> operations) {
+        parts.dispatcher.forwarded().beginAppending(operations);
+    }
+
     @Override
     @SuppressWarnings("unchecked")
     public void returnRequests(List<? extends ClientRequest> operations) {
@@ -294,7 +293,6 @@ public final class StateMachineRunner implements ReplicatedMachine {
         inbox.execute(() -> parts.dispatcher.resolveFromLog((List<QueuedClientCommand>) operations, term));
     }
 
-    @Override
     public void onLeaderChanged(@Nullable String leader) {
         inbox.execute(() -> {
             parts.pending.requestRecheck();
@@ -302,7 +300,6 @@ public final class StateMachineRunner implements ReplicatedMachine {
         });
     }
 
-    @Override
     public void onMembershipChanged(boolean isRemoved) {
         parts.pubSub.setRemoved(isRemoved);
         if (isRemoved) {
@@ -319,8 +316,8 @@ public final class StateMachineRunner implements ReplicatedMachine {
         return defaultConsistency;
     }
 
-    @Override
-    public void apply(List<LogEntry> committed, List<? extends ClientRequest @Nullable []> operations) {
+    /** @param operations for each entry, the requests of this node's clients, indexed by ordinal; null if it has none */
+    public void apply(List<LogEntry> committed, List<? extends @Nullable ClientRequest @Nullable []> operations) {
         commitListener.accept(committed);
         inbox.execute(() -> {
             for (int i = 0; i < committed.size(); i++) {
@@ -357,7 +354,6 @@ public final class StateMachineRunner implements ReplicatedMachine {
                 () -> operations.forEach(operation -> parts.dispatcher.reject((QueuedClientCommand) operation, error)));
     }
 
-    @Override
     public void restore(LogPosition position) {
         inbox.execute(() -> {
             parts.comparer.beforeRestore();
@@ -369,17 +365,10 @@ public final class StateMachineRunner implements ReplicatedMachine {
         });
     }
 
-    @Override
     public void takeSnapshot() {
         inbox.execute(parts.persistence::takeSnapshot);
     }
 
-    @Override
-    public void persistState() {
-        inbox.execute(parts.persistence::persist);
-    }
-
-    @Override
     public void requestTick() {
         inbox.execute(() -> {
             if (state.allSupportBlocking()) {
@@ -388,7 +377,6 @@ public final class StateMachineRunner implements ReplicatedMachine {
         });
     }
 
-    @Override
     public boolean isOnDisk() {
         return state.disk() != null;
     }
@@ -465,12 +453,11 @@ public final class StateMachineRunner implements ReplicatedMachine {
         inbox.execute(() -> parts.pending.touch(replies));
     }
 
-    @Override
+    /** Whether delivery acknowledgements for sent replies still have to be written to the log. */
     public boolean hasPendingDeliveryAcks() {
         return parts.deliveryAcks.hasPending();
     }
 
-    @Override
     public void close(Runnable after) {
         clients.refuseNew();
         parts.rebuilder.stop();
@@ -493,40 +480,24 @@ public final class StateMachineRunner implements ReplicatedMachine {
         })));
     }
 
-    @Override
-    public void saveWhenClosed(long logBase) {
-        parts.persistence.saveWhenClosed(logBase);
-    }
-
-    @Override
-    public boolean isSavingAtClose() {
-        return parts.persistence.isSavingAtClose();
-    }
-
-    @Override
-    public boolean isReplayVerified() {
-        return parts.persistence.isVerified();
-    }
-
-    @Override
     public void releaseResources() {
         parts.snapshotThread.close();
         clients.closeInProcess();
     }
 
-    @Override
     public VersionRange versions() {
         return state.machine().versions();
     }
 
-    @Override
-    public CommandTable commands() {
-        return state.machine().commands();
-    }
-
-    @Override
-    public boolean needsSnapshotToJoin() {
-        return SchemaTable.hasSchema(state.machine()) || isReplayVerified();
+    ReplicatedMachine.Program program() {
+        Machine machine = state.machine();
+        boolean isVerified = parts.persistence.isVerified();
+        return new ReplicatedMachine.Program(
+                machine.versions(),
+                machine.commands(),
+                isOnDisk(),
+                isVerified,
+                isVerified || SchemaTable.hasSchema(machine));
     }
 
     @Override
@@ -544,6 +515,7 @@ public final class StateMachineRunner implements ReplicatedMachine {
     }
 
     private void runTasksAndReply(List<Runnable> tasks) {
+        parts.dispatcher.forwarded().trackAppended();
         tasks.forEach(Runnable::run);
         // Publish the index before the replies, so that a client's next request finds its write applied.
         if (positionChanged) {
@@ -588,7 +560,6 @@ public final class StateMachineRunner implements ReplicatedMachine {
         }
     }
 
-    @Override
     public void onLocalDivergence(long index, long base, boolean again) {
         inbox.execute(() -> parts.rebuilder.onLocalDivergence(index, base, again));
     }

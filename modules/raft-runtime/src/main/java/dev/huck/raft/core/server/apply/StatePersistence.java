@@ -58,12 +58,12 @@ public final class StatePersistence {
             ConnectedClients clients) {
         this.state = state;
         this.host = shared.host();
-        this.replicator = shared.replicator();
+        this.replicator = shared.engine().replicator();
         this.snapshotStore = shared.snapshots();
         this.stepPolicies = executor.policies();
         NodeEnvironment env = host.environment();
         this.schemas = new SchemaGuard(
-                shared.digestChannel().self(), state, env, host.hold(), machineThread, host.files(), clients);
+                shared.engine().digestChannel().self(), state, env, host.hold(), machineThread, host.files(), clients);
         this.machineThread = machineThread;
         this.snapshotThread = snapshotThread;
         this.isVerified = state.machine().isReplayVerified();
@@ -159,7 +159,7 @@ public final class StatePersistence {
     }
 
     /** Whether the snapshot of a clean stop is being taken. Thread-safe. */
-    boolean isSavingAtClose() {
+    public boolean isSavingAtClose() {
         return isSavingAtClose;
     }
 

@@ -15,8 +15,8 @@ import dev.huck.raft.core.server.machine.CommittedCommandRunner;
 import dev.huck.raft.core.server.machine.StateMachineFault;
 import dev.huck.raft.core.server.pubsub.KeyTracker;
 import dev.huck.raft.core.server.queue.CommandLatencyRecorder;
-import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationState;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.QueuedRead;
 import dev.huck.raft.core.server.queue.QueuedWrite;
 import dev.huck.raft.core.server.queue.ReplyQueue;
@@ -81,11 +81,14 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
         boolean atHead = replies.queue.head() == write;
         replies.guard().mustBeComplete(write.holdsBackLater);
         times.begin();
-        context.observer().begin(!write.isForwarded()); // The leader counts a forwarded write.
+        context.observer().begin(!write.isProxied()); // The leader counts the write of a proxy.
         boolean ended;
         keyTracker.beginCommand(write);
         try {
             ended = commands.run(call, context, write.responder(), replies.guard(), sinkFor(write, atHead));
+        } catch (StateMachineFault e) {
+            dispatcher.forwarded().resumeTracking(write);
+            throw e;
         } finally {
             keyTracker.endCommand(write);
         }

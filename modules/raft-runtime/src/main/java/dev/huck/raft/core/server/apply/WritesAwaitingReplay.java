@@ -1,8 +1,8 @@
 package dev.huck.raft.core.server.apply;
 
-import dev.huck.raft.core.engine.ClientRequest;
 import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.server.request.ClientRequest;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;

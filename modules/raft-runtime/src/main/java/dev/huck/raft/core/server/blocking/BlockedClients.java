@@ -1,6 +1,5 @@
 package dev.huck.raft.core.server.blocking;
 
-import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
@@ -11,6 +10,7 @@ import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.ReplicatedTimeTickScheduler;
 import dev.huck.raft.core.server.queue.BlockingState;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.server.request.Proposer;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -59,7 +59,7 @@ public final class BlockedClients {
     private static final long SWEEP_DELAY_NANOS = 100_000_000L;
 
     private final ReplicatedState state;
-    private final Replicator replicator;
+    private final Proposer proposer;
     private final BatchExecutor inbox;
     private final NodeEnvironment environment;
     private final ReplicatedTimeTickScheduler tickScheduler;
@@ -86,13 +86,13 @@ public final class BlockedClients {
 
     public BlockedClients(
             ReplicatedState state,
-            Replicator replicator,
+            Proposer proposer,
             BatchExecutor inbox,
             NodeEnvironment environment,
             ReplicatedTimeTickScheduler tickScheduler,
             Listener listener) {
         this.state = state;
-        this.replicator = replicator;
+        this.proposer = proposer;
         this.inbox = inbox;
         this.environment = environment;
         this.tickScheduler = tickScheduler;
@@ -101,7 +101,7 @@ public final class BlockedClients {
 
     /** Records that a write has run and blocked. */
     public void onBlocked(QueuedClientCommand write, CommandPosition id) {
-        if (write.isForwarded()) {
+        if (write.isProxied()) {
             onBlockedAtLeader(write, id);
             return;
         }
@@ -184,7 +184,7 @@ public final class BlockedClients {
      */
     public void onOrphanBlocked(CommandPosition id) {
         orphans.add(id);
-        if (!replicator.forwards()) {
+        if (!proposer.forwards()) {
             tickScheduler.propose(InternalLogCommands.cancel(id));
         }
     }
@@ -223,7 +223,7 @@ public final class BlockedClients {
     public void scheduleSweep() {
         if (!isSweeping
                 && state.blockedCommands().size() > local.size()
-                && replicator.ownsAllBlockedCommands(state.term())) {
+                && proposer.ownsAllBlockedCommands(state.term())) {
             isSweeping = true;
             inbox.schedule(SWEEP_DELAY_NANOS, this::sweep);
         }
@@ -231,7 +231,7 @@ public final class BlockedClients {
 
     private void sweep() {
         isSweeping = false;
-        if (state.outOfServiceError() == null && replicator.ownsAllBlockedCommands(state.term())) {
+        if (state.outOfServiceError() == null && proposer.ownsAllBlockedCommands(state.term())) {
             cancelling.removeIf(id -> !state.blockedCommands().contains(id));
             for (BlockedCommand command : state.blockedCommands().capture()) {
                 if (!local.containsKey(command.id()) && cancelling.add(command.id())) {
@@ -246,7 +246,7 @@ public final class BlockedClients {
      * again, which must not cancel commands that blocked later.
      */
     public void releaseAll(long index, long term) {
-        replicator.onBlockedCommandsReleased(
+        proposer.onBlockedCommandsReleased(
                 term,
                 state.blockedCommands().capture().stream()
                         .filter(command -> !command.keptBytes().hasRemaining())
@@ -318,7 +318,7 @@ public final class BlockedClients {
      * The node may have been removed from the cluster, or have lost leadership without learning the next leader.
      */
     private void checkIsolation() {
-        boolean serves = replicator.receivesEntries() && state.outOfServiceError() == null;
+        boolean serves = proposer.receivesEntries() && state.outOfServiceError() == null;
         long now = environment.nanoTime();
         lastReceivingAt = serves ? now : lastReceivingAt;
         if (!serves && now - lastReceivingAt > ISOLATION_TIMEOUT_NANOS) {

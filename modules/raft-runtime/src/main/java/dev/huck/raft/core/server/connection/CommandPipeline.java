@@ -5,18 +5,18 @@ import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.spi.ReplySink;
-import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.platform.jvm.CommandCallCounter;
 import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
-import dev.huck.raft.core.server.machine.FailedStepCommand;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.QueuedLocalCommand;
 import dev.huck.raft.core.server.queue.ReplyQueue;
+import dev.huck.raft.core.server.request.Proposer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +44,7 @@ final class CommandPipeline {
             "BUSY too many commands are in progress on this node (--memory-budget); nothing was done, try again";
 
     private final NodeMetrics metrics;
-    private final Replicator replicator;
+    private final Proposer proposer;
     private final StateMachineRunner runner;
     private final ConnectionBackpressure backpressure;
     private final ReplyQueue replies;
@@ -63,14 +63,14 @@ final class CommandPipeline {
     private @Nullable CommandCallCounter callCounter;
 
     CommandPipeline(
-            Replicator replicator,
+            Proposer proposer,
             StateMachineRunner runner,
             ConnectionBackpressure backpressure,
             ReplyQueue replies,
             NodeMetrics metrics,
             LongSupplier clock) {
         this.metrics = metrics;
-        this.replicator = replicator;
+        this.proposer = proposer;
         this.runner = runner;
         this.backpressure = backpressure;
         this.replies = replies;
@@ -134,12 +134,8 @@ final class CommandPipeline {
      * takes memory.
      */
     void enqueueForReplicator(QueuedClientCommand operation, Command command) {
-        String refusal = runner.outOfServiceError();
-        if (refusal == null && operation.isWrite()) {
-            refusal = runner.rejectionFor(command);
-        }
-        // The decision about a failed step must reach the log, as it brings the state machine back into service.
-        if (refusal != null && FailedStepCommand.decode(command) == null) {
+        String refusal = operation.isWrite() ? runner.refusalOf(command) : runner.outOfServiceError();
+        if (refusal != null) {
             error(refusal);
         } else if (enqueue(operation, command)) {
             forReplicator.add(operation);
@@ -242,31 +238,51 @@ final class CommandPipeline {
     }
 
     private void publish() {
-        QueuedClientCommand from = batch.moveTo(replies.queue);
-        if (from == null) {
+        if (batch.isEmpty()) {
             return;
         }
+        List<QueuedClientCommand> requests = forReplicator;
+        boolean isSubmitted = !requests.isEmpty() && prepareToSubmit(requests);
+        QueuedClientCommand from = Objects.requireNonNull(batch.moveTo(replies.queue));
         if (from instanceof QueuedLocalCommand || from.consistency() == Consistency.LOW) {
             // All earlier operations may be answered already, and then no other event would trigger this operation.
             runner.wake(replies);
         }
-        if (!forReplicator.isEmpty()) {
-            List<QueuedClientCommand> toReplicator = forReplicator;
-            forReplicator = new ArrayList<>(Math.min(toReplicator.size(), MAX_PRESIZED_OPERATIONS));
-            int order = replies.returned();
-            boolean held = batchHoldsBack || replies.hasUndispatched();
+        if (!requests.isEmpty()) {
+            forReplicator = new ArrayList<>(Math.min(requests.size(), MAX_PRESIZED_OPERATIONS));
             batchHoldsBack = false;
-            if (replies.term == 0 && (held || replies.isForwardedBy(replicator) || mustWaitForLeader())) {
-                replies.addUndispatched(toReplicator.size());
-                runner.dispatch(replies, toReplicator);
+            if (isSubmitted) {
+                proposer.submit(requests);
             } else {
-                for (int i = 0; i < toReplicator.size(); i++) {
-                    toReplicator.get(i).requeuedBefore = order;
-                }
-                replicator.submit(toReplicator);
+                replies.addUndispatched(requests.size());
+                runner.dispatch(replies, requests);
             }
         }
         backpressure.pauseIfFull();
+    }
+
+    /** Prepares requests to go straight to the event loop. Returns false if the state machine thread has to dispatch them. */
+    private boolean prepareToSubmit(List<QueuedClientCommand> requests) {
+        int order = replies.returned();
+        if (replies.term == 0) {
+            if (batchHoldsBack || replies.hasUndispatched() || mustWaitForLeader()) {
+                return false;
+            }
+            if (replies.isForwardedBy(proposer)) {
+                if (!proposer.answersForwardedWrites() || requests.stream().anyMatch(CommandPipeline::mayNeedProxy)) {
+                    return false;
+                }
+                runner.forwardForAppending(requests);
+            }
+        }
+        for (int i = 0; i < requests.size(); i++) {
+            requests.get(i).requeuedBefore = order;
+        }
+        return true;
+    }
+
+    private static boolean mayNeedProxy(QueuedClientCommand request) {
+        return request.consistency() == Consistency.MEDIUM;
     }
 
     /**
@@ -274,7 +290,7 @@ final class CommandPipeline {
      * leader.
      */
     private boolean mustWaitForLeader() {
-        return replies.waitsForLeaders() && replicator.leaderWaitNanos() > 0;
+        return replies.waitsForLeaders() && proposer.leaderWaitNanos() > 0;
     }
 
     /** Ends the batch: flushes the replies written by the connection's thread, and passes the other operations on. */

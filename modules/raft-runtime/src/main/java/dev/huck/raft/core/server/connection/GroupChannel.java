@@ -12,7 +12,6 @@ import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.api.spi.SessionDetails;
 import dev.huck.raft.api.spi.TrackingOptions;
-import dev.huck.raft.core.engine.ForwardedClient;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.model.entry.PartTag;
@@ -29,6 +28,7 @@ import dev.huck.raft.core.server.pubsub.ClientSubscriptions;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.QueuedLocalCommand;
 import dev.huck.raft.core.server.queue.ReplyQueue;
+import dev.huck.raft.core.server.request.ForwardedClient;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -78,7 +78,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
                 connection, backpressure, context.counters().numbers.incrementAndGet(), term);
         this.resolver = new CommandResolver(context);
         this.pipeline = new CommandPipeline(
-                context.replicator(), runner, backpressure, replies, context.metrics(), context.clock());
+                context.proposer(), runner, backpressure, replies, context.metrics(), context.clock());
         this.subscriptions = new ChannelSubscriptions(
                 context.pubSub(), context.budget(), runner, replies, pipeline, this::clusterNode);
         this.caller = new ConnectionCallerIdentity(
@@ -616,7 +616,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
         }
         QueuedClientCommand forwarded = replies.blockedAtLeader;
         if (forwarded != null) {
-            context.replicator().onClientLeft(forwarded);
+            context.proposer().onClientLeft(forwarded);
         }
     }
 

@@ -24,7 +24,7 @@ public record GroupResolver(SharedConnectionContext context, StateMachineRunner 
             return CompletableFuture.completedFuture(directory.get());
         }
         return runner.readBarrier()
-                .passWithin(2 * context.replicator().electionTimeoutMaxNanos())
+                .passWithin(2 * context.proposer().state().settings().electionMaxNanos())
                 .handle((passed, failure) -> {
                     if (failure != null && !hasReplayedLog()) {
                         throw new HuckException.NotLeader(

@@ -4,11 +4,6 @@ import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.core.engine.ClusterAdmin;
-import dev.huck.raft.core.engine.ForwardedClient;
-import dev.huck.raft.core.engine.ForwardedConnection;
-import dev.huck.raft.core.engine.Replicator;
-import dev.huck.raft.core.engine.StateDigestChannel;
 import dev.huck.raft.core.engine.reply.MonitorLineFormatter;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
@@ -20,12 +15,15 @@ import dev.huck.raft.core.server.acl.AuthenticationUserTable;
 import dev.huck.raft.core.server.acl.Authenticator;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.apply.ConnectedClients;
+import dev.huck.raft.core.server.apply.EngineAccess;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.machine.InternalClient;
 import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.core.server.machine.ReplicatedClientState;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.pubsub.PubSubService;
+import dev.huck.raft.core.server.request.ForwardedClient;
+import dev.huck.raft.core.server.request.ForwardedConnection;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,8 +44,6 @@ public final class ServerWiring implements ConnectedClients {
     /**
      * Creates both sides, with an empty state machine.
      *
-     * @param replicator receives the commands that need the log or the leader
-     * @param digestChannel sends state digests to the other members
      * @param commands the commands that the node answers itself
      * @param group connects the server to the node's other groups
      */
@@ -55,9 +51,7 @@ public final class ServerWiring implements ConnectedClients {
             ProcessResources host,
             MachineSource machines,
             SnapshotStore snapshots,
-            Replicator replicator,
-            ClusterAdmin cluster,
-            StateDigestChannel digestChannel,
+            EngineAccess engine,
             BuiltInCommandTable commands,
             ClientCounters counters,
             GroupContext group) {
@@ -71,8 +65,8 @@ public final class ServerWiring implements ConnectedClients {
         Authenticator authenticator = Objects.requireNonNullElse(inherited, own);
         PubSubService pubSub = new PubSubService(this::execute, host.budget().limit() / 4);
         this.context = new SharedConnectionContext(
-                replicator,
-                cluster,
+                engine.proposer(),
+                engine.cluster(),
                 commands,
                 state,
                 authenticator,
@@ -88,9 +82,7 @@ public final class ServerWiring implements ConnectedClients {
                 group);
         StateMachineRunner.Dependencies shared = new StateMachineRunner.Dependencies(
                 host,
-                replicator,
-                cluster,
-                digestChannel,
+                engine,
                 snapshots,
                 counters,
                 users,

@@ -4,7 +4,6 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.core.engine.ClusterAdmin;
-import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
@@ -13,6 +12,7 @@ import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.apply.ConnectedClients;
 import dev.huck.raft.core.server.machine.CurrentStateMachineHolder;
 import dev.huck.raft.core.server.pubsub.PubSubService;
+import dev.huck.raft.core.server.request.Proposer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
@@ -33,7 +33,7 @@ import java.util.function.Supplier;
  * @param wallClock returns nanoseconds since the epoch
  */
 public record SharedConnectionContext(
-        Replicator replicator,
+        Proposer proposer,
         ClusterAdmin cluster,
         BuiltInCommandTable commands,
         CurrentStateMachineHolder current,

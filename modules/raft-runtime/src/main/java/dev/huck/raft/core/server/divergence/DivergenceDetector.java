@@ -1,6 +1,5 @@
 package dev.huck.raft.core.server.divergence;
 
-import dev.huck.raft.core.engine.StateDigestChannel;
 import dev.huck.raft.core.engine.StateDivergence;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;

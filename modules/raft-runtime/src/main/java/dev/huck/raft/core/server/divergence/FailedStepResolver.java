@@ -1,6 +1,7 @@
 package dev.huck.raft.core.server.divergence;
 
 import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.core.engine.EngineTraits;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.entry.EntryCommandReader;
@@ -8,11 +9,11 @@ import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.server.machine.ApplyStep;
-import dev.huck.raft.core.server.machine.ApplyStepPolicies;
 import dev.huck.raft.core.server.machine.ApplyStepPolicies.Policy;
+import dev.huck.raft.core.server.machine.ApplyStepPolicies;
 import dev.huck.raft.core.server.machine.CommandPosition;
-import dev.huck.raft.core.server.machine.FailedStepCommand;
 import dev.huck.raft.core.server.machine.FailedStepCommand.Kind;
+import dev.huck.raft.core.server.machine.FailedStepCommand;
 import dev.huck.raft.core.server.machine.InternalClient;
 import dev.huck.raft.core.server.machine.InternalClients;
 import dev.huck.raft.core.server.machine.ReplicatedState;
@@ -49,6 +50,7 @@ public final class FailedStepResolver {
     private static final long NEXT_TRIAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final long self;
+    private final boolean dropsAtAnyProtocol;
     private final ReplicatedState state;
     private final ApplyStepPolicies policies;
     private final StateMachineRebuilder rebuilder;
@@ -86,14 +88,15 @@ public final class FailedStepResolver {
 
     /** @param self this node's store id */
     public FailedStepResolver(
-            long self,
+            EngineTraits engine,
             ReplicatedState state,
             ApplyStepPolicies policies,
             StateMachineRebuilder rebuilder,
             Replicator replicator,
             InternalClients clients,
             BatchExecutor inbox) {
-        this.self = self;
+        this.self = engine.self();
+        this.dropsAtAnyProtocol = engine.dropsCommandsAtAnyProtocol();
         this.state = state;
         this.policies = policies;
         this.rebuilder = rebuilder;
@@ -153,7 +156,7 @@ public final class FailedStepResolver {
             return true;
         }
         if (policy == Policy.NORMAL && isError) {
-            if (state.configuration().protocol() >= MIN_PROTOCOL || replicator.dropsCommandsAtAnyProtocol()) {
+            if (state.configuration().protocol() >= MIN_PROTOCOL || dropsAtAnyProtocol) {
                 LOG.error("a command of entry {} has failed; the members decide its outcome", step.index(), thrown);
                 awaitDecision(new PendingDecision(step, thrown), entry);
                 return true;
@@ -299,7 +302,7 @@ public final class FailedStepResolver {
             send(Kind.DROP, awaited.step, awaited.lastReadIndex);
         } else if (!awaited.isReported) {
             boolean isFirstExecution =
-                    awaited.step.equals(firstUncompleted) && awaited.step.index() > replicator.lastPossiblyLostIndex();
+                    awaited.step.equals(firstUncompleted) && awaited.step.index() > replicator.state().lastPossiblyLostIndex();
             send(isFirstExecution ? Kind.FAILED : Kind.REPLAY_FAILED, awaited.step, self);
         }
     }

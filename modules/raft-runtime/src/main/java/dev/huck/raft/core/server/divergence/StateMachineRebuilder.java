@@ -142,7 +142,7 @@ public final class StateMachineRebuilder {
                 + (isUnrecoverable ? " and can't be rebuilt (see RAFT HEALTH)" : " and is being rebuilt")
                 + "; nothing was done, ask another node");
         listener.changed();
-        replicator.machineDistrusted(); // This call makes the replicator disregard an earlier restart notification.
+        replicator.machineFailed(null, 0); // This call makes the replicator disregard an earlier restart notification.
         divergenceIndex = index;
         executor.alwaysBuildReplies();
         executor.outcomes().discardRecords();
@@ -210,7 +210,7 @@ public final class StateMachineRebuilder {
             state.restoreNewest();
         } catch (Throwable e) {
             LOG.error("can't rebuild the machine from its snapshot; retrying later", e);
-            replicator.machineDistrusted();
+            replicator.machineFailed(null, 0);
             scheduleRebuild();
             return;
         }

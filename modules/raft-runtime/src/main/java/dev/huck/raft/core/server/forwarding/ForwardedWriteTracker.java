@@ -13,18 +13,20 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines from the log the outcome of writes that this node has forwarded, for the case that the leader is lost
- * before it replies.
+ * Determines from the log the outcome of writes that this node has forwarded.
  *
  * <p>The leader tags each forwarded write with its {@link CommandOrigin}, and appends the write in one term only. When this
  * node applies the write, it answers the client itself. Once an entry of a later term is applied, a write that has not
  * appeared before that entry can never be committed, so it is safe to send that write to the next leader. State machine
- * thread only.
+ * thread only, unless stated otherwise.
  */
 public final class ForwardedWriteTracker {
     private static final String UNKNOWN =
@@ -37,7 +39,11 @@ public final class ForwardedWriteTracker {
     private final long store;
     private final long timeoutNanos;
 
-    private long number;
+    private final AtomicLong lastNumber;
+
+    /** The batches whose writes the connections' threads have forwarded, and which are not tracked yet. */
+    private final Queue<List<QueuedClientCommand>> untracked = new ConcurrentLinkedQueue<>();
+
     private final Map<Long, QueuedClientCommand> sent = new HashMap<>();
     private final List<UnansweredBatch> unanswered = new ArrayList<>();
     /**
@@ -68,13 +74,55 @@ public final class ForwardedWriteTracker {
         this.timeoutNanos = timeoutNanos;
         // Start at a random number, so that entries from an earlier process of this node are not mistaken for current
         // writes.
-        this.number = environment.random().nextLong() >>> 2;
+        this.lastNumber = new AtomicLong(environment.random().nextLong() >>> 2);
     }
 
     /** Starts tracking a command that is about to be forwarded. */
     public void track(QueuedClientCommand operation) {
+        operation.markTracked(gaps);
         if (assignOrigin(operation)) {
-            sent.put(number, operation);
+            resumeTracking(operation);
+        }
+    }
+
+    /** Tracks a forwarded write again, because its entry has failed and may be replayed. */
+    public void resumeTracking(QueuedClientCommand write) {
+        if (write.origin != null && write.isForwarded()) {
+            sent.put(write.origin.number(), write);
+        }
+    }
+
+    /**
+     * Forwards the writes of a batch for appending, without waking the state machine thread. Called by the connection's thread, before
+     * any other thread knows the batch.
+     */
+    public void beginAppending(List<QueuedClientCommand> operations) {
+        long number = lastNumber.getAndAdd(operations.size());
+        boolean hasWrites = false;
+        for (int i = 0; i < operations.size(); i++) {
+            QueuedClientCommand operation = operations.get(i);
+            if (operation.isWrite()) {
+                operation.markForwarded(true);
+                operation.origin = new CommandOrigin(store, ++number);
+                operation.startedAt = operation.arrivedAt;
+                hasWrites = true;
+            }
+        }
+        if (hasWrites) {
+            untracked.add(operations);
+        }
+    }
+
+    /** Tracks the writes of {@link #beginAppending}. Called before each batch of tasks, so that it precedes all news of those writes. */
+    public void trackAppended() {
+        for (List<QueuedClientCommand> batch = untracked.poll(); batch != null; batch = untracked.poll()) {
+            for (int i = 0; i < batch.size(); i++) {
+                QueuedClientCommand operation = batch.get(i);
+                if (operation.isWrite()) {
+                    operation.markTracked(gaps);
+                    resumeTracking(operation);
+                }
+            }
         }
     }
 
@@ -97,7 +145,7 @@ public final class ForwardedWriteTracker {
                 !state.configuration().members().isEmpty() || (operation.isForwarded() && operation.holdsBackLater);
         boolean isMarked = operation.isWrite() && isNeeded && state.allSupportBlocking();
         if (isMarked) {
-            operation.origin = new CommandOrigin(store, ++number);
+            operation.origin = new CommandOrigin(store, lastNumber.incrementAndGet());
         }
         return isMarked;
     }

@@ -2,12 +2,12 @@ package dev.huck.raft.core.server.machine;
 
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Command;
-import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.env.ClusterClock;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.server.request.Proposer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +33,7 @@ public final class ReplicatedTimeTickScheduler {
     private final BatchExecutor inbox;
     private final ReplicatedState state;
     private final WriteExecutor executor;
-    private final Replicator replicator;
+    private final Proposer proposer;
     /** Whether this node accepts writes while it is a follower. */
     private final boolean isForwarding;
 
@@ -69,7 +69,7 @@ public final class ReplicatedTimeTickScheduler {
             BatchExecutor inbox,
             ReplicatedState state,
             WriteExecutor executor,
-            Replicator replicator,
+            Proposer proposer,
             InternalClients clients) {
         this.isForwarding = host.options().forward();
         this.environment = host.environment();
@@ -77,7 +77,7 @@ public final class ReplicatedTimeTickScheduler {
         this.inbox = inbox;
         this.state = state;
         this.executor = executor;
-        this.replicator = replicator;
+        this.proposer = proposer;
         this.clients = clients;
     }
 
@@ -89,7 +89,7 @@ public final class ReplicatedTimeTickScheduler {
      * @return nanoseconds since the epoch; 0 while this node can't submit a tick
      */
     public long now() {
-        return (replicator.isLeader() || isForwarding) && state.allSupportBlocking()
+        return (proposer.state().isLeader() || isForwarding) && state.allSupportBlocking()
                 ? Math.max(clockWithLead(), lastReplicatedTime + environment.nanoTime() - lastChangedAt)
                 : 0;
     }
@@ -101,11 +101,11 @@ public final class ReplicatedTimeTickScheduler {
      * @return nanoseconds; 0 while this node can't submit a tick
      */
     public long timeLag() {
-        if (!(replicator.isLeader() || isForwarding || replicator.canForward()) || !state.allSupportBlocking()) {
+        if (!(proposer.state().isLeader() || isForwarding || proposer.canForward()) || !state.allSupportBlocking()) {
             return 0;
         }
         observeReplicatedTime();
-        long wall = clockWithLead() - (replicator.isLeader() ? 0 : clockSkew);
+        long wall = clockWithLead() - (proposer.state().isLeader() ? 0 : clockSkew);
         return Math.max(wall - lastReplicatedTime, environment.nanoTime() - lastChangedAt);
     }
 
@@ -144,7 +144,7 @@ public final class ReplicatedTimeTickScheduler {
             return;
         }
         long due = nextDeadline();
-        if (due == Long.MAX_VALUE || !replicator.isLeader()) {
+        if (due == Long.MAX_VALUE || !proposer.state().isLeader()) {
             return;
         }
         long left = due - now();
@@ -234,7 +234,7 @@ public final class ReplicatedTimeTickScheduler {
         readers = nextReaders;
         nextReaders = new ArrayList<>();
         long sentAt = clockWithLead();
-        InternalClient sender = isForwarding || replicator.isLeader() ? client() : forwardingClient();
+        InternalClient sender = isForwarding || proposer.state().isLeader() ? client() : forwardingClient();
         sender.write(InternalLogCommands.TICK)
                 .whenComplete(
                         (answer, none) -> inbox.execute(() -> onTickCompleted(answer, sender.lastIndex(), sentAt)));
@@ -261,7 +261,7 @@ public final class ReplicatedTimeTickScheduler {
     /** Writes an internal command to the log, and retries after a failure as long as this node is the leader. */
     public void propose(Command command) {
         client().write(command).whenComplete((answer, none) -> {
-            if (answer.result().isError() && replicator.isLeader()) {
+            if (answer.result().isError() && proposer.state().isLeader()) {
                 inbox.schedule(RETRY_NANOS, () -> propose(command));
             }
         });

@@ -1,9 +1,9 @@
 package dev.huck.raft.core.server.pubsub;
 
-import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.StalenessTracker;
+import dev.huck.raft.core.server.request.Proposer;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -20,7 +20,7 @@ public final class StaleCacheWatchdog {
     private final KeyTracker tracker;
     private final ReplicatedState state;
     private final StalenessTracker staleness;
-    private final Replicator replicator;
+    private final Proposer proposer;
     private final LongSupplier clock;
     private final BatchExecutor inbox;
     private boolean isRunning;
@@ -30,13 +30,13 @@ public final class StaleCacheWatchdog {
             KeyTracker tracker,
             ReplicatedState state,
             StalenessTracker staleness,
-            Replicator replicator,
+            Proposer proposer,
             LongSupplier clock,
             BatchExecutor inbox) {
         this.tracker = tracker;
         this.state = state;
         this.staleness = staleness;
-        this.replicator = replicator;
+        this.proposer = proposer;
         this.clock = clock;
         this.inbox = inbox;
     }
@@ -58,7 +58,7 @@ public final class StaleCacheWatchdog {
             if (isStale || !state.allSupportBlocking()) {
                 tracker.allChanged();
             }
-            replicator.requestCommitIndex();
+            proposer.requestCommitIndex();
             inbox.schedule(CHECK_INTERVAL_NANOS, this::check);
         }
     }

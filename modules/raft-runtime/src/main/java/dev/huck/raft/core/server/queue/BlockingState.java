@@ -1,7 +1,7 @@
 package dev.huck.raft.core.server.queue;
 
-import dev.huck.raft.core.engine.ClientRequest;
 import dev.huck.raft.core.server.machine.CommandPosition;
+import dev.huck.raft.core.server.request.ClientRequest;
 import org.jspecify.annotations.Nullable;
 
 /** Where a blocking command waits, and whether its reply can still reach the client. State machine thread only. */

@@ -5,16 +5,24 @@ import org.jspecify.annotations.Nullable;
 
 /** One attempt to forward a command to the leader. */
 public final class ForwardingState {
-    final boolean overtakesReads;
+    /** Whether the leader only appends the write, instead of running the command for a proxy client. */
+    final boolean isAppended;
+
+    // State machine thread only.
+    boolean overtakesReads;
+
     /** The number of log gaps that this node had seen. */
-    final long gapsWhenSent;
-    /** A second reference, which the Raft event loop takes, because the operation may be answered before it is sent. */
+    long gapsWhenSent;
+
+    /** Set by the state machine thread, and read by the event loop. */
+    volatile boolean isApplied;
+
+    /** A second reference, which the event loop takes, because the operation may be answered before it is sent. */
     private @Nullable Command outgoing;
 
-    public ForwardingState(@Nullable Command outgoing, boolean overtakesReads, long gapsWhenSent) {
+    ForwardingState(@Nullable Command outgoing, boolean isAppended) {
         this.outgoing = outgoing;
-        this.overtakesReads = overtakesReads;
-        this.gapsWhenSent = gapsWhenSent;
+        this.isAppended = isAppended;
     }
 
     @Nullable

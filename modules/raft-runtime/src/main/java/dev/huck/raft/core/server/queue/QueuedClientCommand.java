@@ -1,12 +1,12 @@
 package dev.huck.raft.core.server.queue;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.Consistency;
-import dev.huck.raft.core.engine.ClientRequest;
 import dev.huck.raft.core.engine.reply.RecordedReply;
 import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.platform.jvm.CommandCallCounter;
 import dev.huck.raft.core.server.machine.CommandPosition;
+import dev.huck.raft.core.server.request.ClientRequest;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
@@ -114,16 +114,6 @@ public abstract sealed class QueuedClientCommand implements ClientRequest
     }
 
     @Override
-    public @Nullable Consistency consistency() {
-        return null;
-    }
-
-    @Override
-    public long minIndex() {
-        return 0;
-    }
-
-    @Override
     public long cost() {
         return cost;
     }
@@ -169,6 +159,23 @@ public abstract sealed class QueuedClientCommand implements ClientRequest
     }
 
     @Override
+    public boolean isAppended() {
+        ForwardingState current = forwarding;
+        return current != null && current.isAppended;
+    }
+
+    @Override
+    public boolean isApplied() {
+        ForwardingState current = forwarding;
+        return current != null && current.isApplied;
+    }
+
+    /** Whether the leader runs this command for a proxy client. */
+    public boolean isProxied() {
+        return forwarding != null && !forwarding.isAppended;
+    }
+
+    @Override
     public @Nullable Command takeOutgoing() {
         ForwardingState current = forwarding;
         return current == null ? null : current.takeOutgoing();
@@ -208,6 +215,9 @@ public abstract sealed class QueuedClientCommand implements ClientRequest
 
     /** Drops the references, because the queue keeps the last operation as a link while the client is idle. */
     void markAnswered() {
+        if (isProxied()) {
+            replies.addProxied(-1);
+        }
         state = OperationState.GONE;
         command = null;
         recorded = null;
@@ -224,14 +234,38 @@ public abstract sealed class QueuedClientCommand implements ClientRequest
         return dispatch == Dispatch.RETURNED || dispatch == Dispatch.SENT_AGAIN;
     }
 
-    /** Records the dispatch: to the leader, or to this node's consensus core if {@code toLeader} is null. */
-    public void markSent(@Nullable ForwardingState toLeader, boolean isLeaderOverdue) {
+    /** Records that the state machine thread dispatches the operation. */
+    public void markSent(boolean isLeaderOverdue) {
         dispatch = wasReturned() ? Dispatch.SENT_AGAIN : Dispatch.SENT;
-        forwarding = toLeader;
         isOverdue = isLeaderOverdue;
         requeuedBefore = replies.requeuedCount;
-        if (toLeader != null && this instanceof QueuedRead) {
-            replies.isolatedReads++;
+    }
+
+    /** Records that the operation goes to the leader. The connection's thread may do so for an appended write that is not queued yet. */
+    public void markForwarded(boolean isAppended) {
+        forwarding = new ForwardingState(command, isAppended);
+        if (!isAppended) {
+            replies.addProxied(1);
+            replies.isolatedReads += isWrite() ? 0 : 1;
+        }
+    }
+
+    /** Records what the state machine thread knows about a forwarded operation before it can find the operation in the log. */
+    public void markTracked(long gaps) {
+        ForwardingState current = Objects.requireNonNull(forwarding);
+        current.overtakesReads = isWrite() && followsUnansweredRead();
+        current.gapsWhenSent = gaps;
+    }
+
+    /** Whether an earlier read of the connection is neither answered nor forwarded. */
+    public boolean followsUnansweredRead() {
+        return readsBefore > replies.isolatedReads;
+    }
+
+    /** Records that this node has applied the write, so that the forwarding link awaits no reply to it. */
+    public void markApplied() {
+        if (forwarding != null && forwarding.isAppended) {
+            forwarding.isApplied = true;
         }
     }
 
@@ -245,6 +279,7 @@ public abstract sealed class QueuedClientCommand implements ClientRequest
         takeOutgoing();
         // A decided operation stays forwarded, because earlier operations must still see that the leader executed it.
         if (forwarding != null && !isDecided()) {
+            replies.addProxied(isProxied() ? -1 : 0);
             forwarding = null;
             if (this instanceof QueuedRead) {
                 replies.isolatedReads--;

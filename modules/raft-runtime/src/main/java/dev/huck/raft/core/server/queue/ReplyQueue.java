@@ -2,8 +2,6 @@ package dev.huck.raft.core.server.queue;
 
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
-import dev.huck.raft.core.engine.ForwardedConnection;
-import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
 import dev.huck.raft.core.engine.reply.OutputRecorder;
@@ -12,6 +10,8 @@ import dev.huck.raft.core.engine.reply.RecordedReply;
 import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.server.machine.CommandPosition;
+import dev.huck.raft.core.server.request.ForwardedConnection;
+import dev.huck.raft.core.server.request.Proposer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,6 +92,9 @@ public final class ReplyQueue {
     public int unresolvedGroups;
     /** The dispatched command that holds back all later commands; null if no command does. */
     private @Nullable QueuedClientCommand holder;
+    /** The number of unanswered operations that the leader runs for a proxy client. */
+    private int proxied;
+
     /** The number of reads that can't see later commands, because they are answered or forwarded. */
     public long isolatedReads;
     /** The number of nested preparations that led to this connection's command. Set before the command is submitted. */
@@ -193,8 +196,8 @@ public final class ReplyQueue {
     }
 
     /** Whether this connection's commands are currently forwarded to the leader. */
-    public boolean isForwardedBy(Replicator replicator) {
-        return fencingTerm == 0 && (alwaysForwards ? replicator.canForward() : replicator.forwards());
+    public boolean isForwardedBy(Proposer proposer) {
+        return fencingTerm == 0 && (alwaysForwards ? proposer.canForward() : proposer.forwards());
     }
 
     /** Whether the connection has a pub/sub subscription, which forbids most commands in RESP2. */
@@ -334,6 +337,19 @@ public final class ReplyQueue {
             holder = null;
             undispatchedCount.decrementAndGet();
         }
+    }
+
+    /**
+     * Counts the operations that the leader runs for a proxy client. Until they are answered, later operations go through the state machine
+     * thread.
+     */
+    void addProxied(int count) {
+        undispatchedCount.addAndGet(count);
+        proxied += count;
+    }
+
+    public boolean hasProxied() {
+        return proxied > 0;
     }
 
     /** Records that this many operations have been dispatched or answered. */

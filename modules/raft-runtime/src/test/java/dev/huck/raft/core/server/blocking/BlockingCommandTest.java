@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Options;
-import dev.huck.raft.core.engine.ReplicationErrors;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
-import dev.huck.raft.core.testing.CommandProcessingFixture;
+import dev.huck.raft.core.server.request.ReplicationErrors;
 import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
+import dev.huck.raft.core.testing.CommandProcessingFixture;
 import dev.huck.raft.core.testing.QueueMachineTestBase;
 import java.io.IOException;
 import java.util.ArrayList;

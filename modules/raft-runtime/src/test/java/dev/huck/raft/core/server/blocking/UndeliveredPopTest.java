@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.core.engine.ReplicationErrors;
 import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.server.request.ReplicationErrors;
 import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import java.util.List;
 import java.util.function.Consumer;
