@@ -4,22 +4,22 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
 import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.server.machine.RecordingApplier;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.ReplicatedTimeTickScheduler;
 import dev.huck.raft.core.server.machine.StalenessTracker;
 import dev.huck.raft.core.server.pubsub.KeyTracker;
 import dev.huck.raft.core.server.queue.CommandLatencyRecorder;
+import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationState;
 import dev.huck.raft.core.server.queue.QueuedClientCommand.Tracking;
-import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.QueuedRead;
 import dev.huck.raft.core.server.queue.QueuedWrite;
 import dev.huck.raft.core.server.queue.ReplyQueue;
@@ -64,24 +64,22 @@ final class ReadExecutor {
     private final RecordingApplier applier = new RecordingApplier();
 
     ReadExecutor(
+            ProcessResources host,
             ConnectionsAwaitingProcessing pending,
             ReplicatedState state,
             Proposer proposer,
-            NodeMetrics metrics,
             CommandLatencyRecorder times,
-            NodeEnvironment environment,
             ReplicatedTimeTickScheduler tickScheduler,
-            KeyTracker keyTracker,
-            Options options) {
+            KeyTracker keyTracker) {
         this.pending = pending;
         this.state = state;
         this.proposer = proposer;
-        this.metrics = metrics;
+        this.metrics = host.metrics();
         this.times = times;
-        this.environment = environment;
+        this.environment = host.environment();
         this.tickScheduler = tickScheduler;
         this.keyTracker = keyTracker;
-        this.lagTimeoutNanos = options.requestTimeout().toNanos();
+        this.lagTimeoutNanos = host.options().requestTimeout().toNanos();
     }
 
     /** Returns the tracker of how recent the state is known to be. */

@@ -110,8 +110,7 @@ final class StateMachineComponents {
         long trackingBytes = env.memoryBudget(options.memoryBudgetBytes()) / 2;
         keyTracker = new KeyTracker(state, this::push, shared.counters()::trackingLimit, () -> shared.counters()
                 .shareOf(trackingBytes));
-        ReadExecutor reads =
-                new ReadExecutor(pending, state, proposer, metrics, times, env, tickScheduler, keyTracker, options);
+        ReadExecutor reads = new ReadExecutor(shared.host(), pending, state, proposer, times, tickScheduler, keyTracker);
         cacheWatchdog = new StaleCacheWatchdog(keyTracker, state, reads.staleness(), proposer, env::nanoTime, inbox);
         readBarrier = new ReadBarrier(env, thread, reads.staleness(), proposer, timeout);
         replyScheduler = new ReplyScheduler(
