@@ -32,8 +32,7 @@ final class ConnectionsAwaitingProcessing {
 
     /** Marks a connection to be processed at the end of the batch. */
     void touch(ReplyQueue replies) {
-        if (!replies.touched) {
-            replies.touched = true;
+        if (replies.setTouched(true)) {
             touched.add(replies);
         }
     }
@@ -51,8 +50,7 @@ final class ConnectionsAwaitingProcessing {
 
     /** Marks a connection to be processed again when an entry is applied, or else after the recheck interval. */
     void defer(ReplyQueue replies) {
-        if (!replies.isDeferred) {
-            replies.isDeferred = true;
+        if (replies.setDeferred(true)) {
             deferred.add(replies);
         }
         scheduleRecheck();
@@ -84,7 +82,7 @@ final class ConnectionsAwaitingProcessing {
         List<ReplyQueue> again = deferred;
         deferred = new ArrayList<>();
         for (ReplyQueue replies : again) {
-            replies.isDeferred = false;
+            replies.setDeferred(false);
             touch(replies);
         }
     }

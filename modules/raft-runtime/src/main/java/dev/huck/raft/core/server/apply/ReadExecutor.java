@@ -149,7 +149,7 @@ final class ReadExecutor {
             replies.guard().refuse(sink, suspect);
             return true;
         }
-        long needed = Math.max(Math.max(read.index, read.minIndex()), replies.highestIndexShown);
+        long needed = Math.max(Math.max(read.index, read.minIndex()), replies.reads.highestIndexShown());
         needed = Math.max(needed, state.unverifiedUntil());
         String problem = needed > state.index() ? lagError(read, needed) : isStale(read) ? stalenessError(read) : null;
         if (problem != null) {
@@ -157,8 +157,7 @@ final class ReadExecutor {
                 pending.defer(replies);
                 return false;
             }
-            replies.lastReadTimedOut = true;
-            replies.timedOutReadSince = read.laggingSince;
+            replies.reads.onTimeout(read.laggingSince);
             replies.guard().refuse(sink, problem);
             return true;
         }
@@ -255,15 +254,9 @@ final class ReadExecutor {
         long now = environment.nanoTime();
         if (!read.isLagging) {
             read.isLagging = true;
-            ReplyQueue replies = read.replies;
-            boolean longSince = replies.lastReadTimedOut && replies.timedOutReadSince - now < 0;
-            read.laggingSince = longSince ? later(replies.timedOutReadSince, read.startedAt) : now;
+            read.laggingSince = read.replies.reads.waitingSince(read, now);
         }
         return now - read.laggingSince > timeoutNanos;
-    }
-
-    private static long later(long one, long other) {
-        return one - other > 0 ? one : other;
     }
 
     private boolean readsKeys(QueuedRead read) {
@@ -286,14 +279,13 @@ final class ReadExecutor {
             replies.guard().refuse(sink, ReplicatedState.SHARDED_ERROR);
             return;
         }
-        replies.lastReadTimedOut = false;
+        replies.reads.onRun();
         executed[metricOf(read)]++;
         state.noTouch(read.isNoTouch);
         times.begin();
         run(read, replies.guard(), sink);
         times.ran(read);
-        replies.highestIndexShown =
-                Math.max(replies.highestIndexShown, state.readContext().index());
+        replies.reads.onIndexShown(state.readContext().index());
     }
 
     /**
@@ -303,7 +295,7 @@ final class ReadExecutor {
      */
     private boolean maySeeLaterWrite(QueuedRead read, @Nullable QueuedClientCommand before) {
         boolean replaced = read.epoch != state.epoch();
-        if (!replaced && !read.wasReturned() && read.replies.unknownWrites == 0) {
+        if (!replaced && !read.wasReturned() && !read.replies.reads.hasUnknownWrites()) {
             return false;
         }
         for (QueuedClientCommand later = read.next; later != null && later != before; later = later.next) {

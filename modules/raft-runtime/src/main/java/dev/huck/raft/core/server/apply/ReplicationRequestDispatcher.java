@@ -107,7 +107,7 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
         for (QueuedClientCommand operation : operations) {
             operation.startedAt = operation.isWrite() ? now : operation.startedAt;
         }
-        replies.undispatched.addAll(operations);
+        replies.dispatch.undispatched.addAll(operations);
         dispatch(replies);
     }
 
@@ -119,11 +119,14 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
      */
     void dispatch(ReplyQueue replies) {
         List<QueuedClientCommand> submitted = new ArrayList<>();
-        int before = replies.undispatched.size();
+        int before = replies.dispatch.undispatched.size();
         long now = environment.nanoTime();
-        while (!replies.undispatched.isEmpty() && !replies.isHeldBack()) {
-            QueuedClientCommand next = replies.undispatched.getFirst();
-            if (next.holdsBackLater && next.state() == OperationState.WAITING && !next.isSent() && replies.isClosed()) {
+        while (!replies.dispatch.undispatched.isEmpty() && !replies.dispatch.isHeldBack()) {
+            QueuedClientCommand next = replies.dispatch.undispatched.getFirst();
+            if (next.holdsBackLater
+                    && next.state() == OperationState.WAITING
+                    && !next.isSent()
+                    && replies.client.isClosed()) {
                 fail(next, STOPPING); // The client is gone, so nobody would receive the element that the command pops.
             }
             if (next.state() == OperationState.WAITING && !(next instanceof QueuedLocalCommand) && !next.isSent()) {
@@ -148,13 +151,13 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
                 }
                 submitted.add(next);
             }
-            replies.undispatched.removeFirst();
-            replies.holdBack(next);
+            replies.dispatch.undispatched.removeFirst();
+            replies.dispatch.holdBack(next);
         }
         if (!submitted.isEmpty()) {
             proposer.submit(submitted);
         }
-        replies.removeUndispatched(before - replies.undispatched.size());
+        replies.dispatch.removeUndispatched(before - replies.dispatch.undispatched.size());
     }
 
     /**
@@ -163,14 +166,14 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
      */
     private Destination destinationOf(QueuedClientCommand next) {
         ReplyQueue replies = next.replies;
-        if (!replies.isForwardedBy(proposer) || (next instanceof QueuedRead read && isServedLocally(read))) {
+        if (!replies.client.isForwardedBy(proposer) || (next instanceof QueuedRead read && isServedLocally(read))) {
             return Destination.THIS_NODE;
         }
         boolean isPlainWrite = !next.holdsBackLater && forwarded.canRecognize(next);
         if (!isPlainWrite && next.followsUnansweredRead()) {
             return Destination.NONE_YET;
         }
-        if (replies.hasProxied()) {
+        if (replies.dispatch.hasProxied()) {
             return Destination.LEADERS_PROXY;
         }
         if (isPlainWrite && proposer.answersForwardedWrites()) {
@@ -202,7 +205,8 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
     }
 
     private boolean waitsForLeader(QueuedClientCommand next) {
-        return next.replies.waitsForLeaders() && environment.nanoTime() - next.startedAt < proposer.leaderWaitNanos();
+        return next.replies.client.waitsForLeaders()
+                && environment.nanoTime() - next.startedAt < proposer.leaderWaitNanos();
     }
 
     /**
@@ -215,8 +219,7 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
         Map<ReplyQueue, Set<QueuedClientCommand>> again = new LinkedHashMap<>();
         for (QueuedClientCommand operation : returned) {
             ReplyQueue replies = operation.replies;
-            replies.requeuedCount++;
-            replies.release(operation);
+            replies.dispatch.requeued(operation);
             forwarded.untrack(operation);
             operation.markReturned(now);
             if (operation.isReleased()) {
@@ -237,22 +240,22 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
         again.forEach((replies, operations) -> {
             // The operation that holds back later operations must not hold back the returned operations, which may
             // precede it. So it is put back into the undispatched queue.
-            QueuedClientCommand holder = replies.takeHolder();
+            QueuedClientCommand holder = replies.dispatch.takeHolder();
             if (holder != null) {
-                replies.undispatched.addFirst(holder);
+                replies.dispatch.undispatched.addFirst(holder);
             }
-            int known = operations.size() + replies.undispatched.size();
-            operations.addAll(replies.undispatched);
-            replies.removeUndispatched(known - operations.size());
-            replies.undispatched.clear();
+            int known = operations.size() + replies.dispatch.undispatched.size();
+            operations.addAll(replies.dispatch.undispatched);
+            replies.dispatch.removeUndispatched(known - operations.size());
+            replies.dispatch.undispatched.clear();
             for (QueuedClientCommand each = replies.queue.head();
                     each != null && !operations.isEmpty();
                     each = each.next) {
                 if (operations.remove(each)) {
-                    replies.undispatched.add(each);
+                    replies.dispatch.undispatched.add(each);
                 }
             }
-            replies.removeUndispatched(operations.size()); // The remaining operations were answered meanwhile.
+            replies.dispatch.removeUndispatched(operations.size()); // The remaining operations were answered meanwhile.
             pending.touch(replies);
         });
     }
@@ -270,7 +273,7 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
      * @param isReturned false if the Raft event loop still holds the write and will return it
      */
     void onBlockedWriteReleased(QueuedClientCommand write, boolean isReturned) {
-        if (redirect != Redirect.FORWARD || !write.replies.waitsForLeaders()) {
+        if (redirect != Redirect.FORWARD || !write.replies.client.waitsForLeaders()) {
             fail(write, BlockedClients.RELEASED);
             return;
         }
@@ -286,7 +289,7 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
      * {@code --redirect} selects.
      */
     void reject(QueuedClientCommand operation, String error) {
-        long fencingTerm = operation.replies.fencingTerm();
+        long fencingTerm = operation.replies.client.fencingTerm();
         if (fencingTerm != 0 && error.equals(ReplicationErrors.LEADER_CHANGED)) {
             fail(operation, "CLUSTERDOWN this node no longer leads in term " + fencingTerm + "; nothing was done");
             return;
@@ -327,7 +330,10 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
      * client disconnects.
      */
     void failUndispatched(ReplyQueue replies) {
-        replies.undispatched.stream().filter(each -> !each.isSent()).toList().forEach(each -> fail(each, STOPPING));
+        replies.dispatch.undispatched.stream()
+                .filter(each -> !each.isSent())
+                .toList()
+                .forEach(each -> fail(each, STOPPING));
     }
 
     // ---- the outcome of forwarded writes

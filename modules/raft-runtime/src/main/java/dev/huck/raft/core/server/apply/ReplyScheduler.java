@@ -165,7 +165,7 @@ public final class ReplyScheduler {
                 dispatcher.onBlockedWriteReleased(operation, true);
                 return;
             }
-            if (operation.holdsBackLater && (replies.isClosed() || isReplyLost(reply))) {
+            if (operation.holdsBackLater && (replies.client.isClosed() || isReplyLost(reply))) {
                 waiting.markOrphaned(operation);
             } else if (operation.holdsBackLater) {
                 operation.blocking().setDeliveryListener(deliveryAcks.relayed(operation.blockedAs(), operation.origin));
@@ -273,12 +273,10 @@ public final class ReplyScheduler {
     }
 
     private void flushIfNeeded(ReplyQueue replies) {
-        long waiting = replies.unflushedBytes();
-        unflushed += waiting - replies.unflushed;
-        replies.unflushed = waiting;
+        unflushed += replies.countUnflushed();
         // Flush a reply that needs an acknowledgement at once: a later reply may close the connection, and then the
         // send can't be tracked.
-        if (waiting > ReplyQueue.FLUSH_THRESHOLD_BYTES || replies.awaitsSending()) {
+        if (replies.unflushedBytes() > ReplyQueue.FLUSH_THRESHOLD_BYTES || replies.awaitsSending()) {
             flush(replies);
         } else if (unflushed > MAX_UNFLUSHED_BYTES) {
             pending.forEachTouched(this::flush);
@@ -286,10 +284,10 @@ public final class ReplyScheduler {
     }
 
     private void flush(ReplyQueue replies) {
-        if (replies.unflushed > 0) {
+        if (replies.unflushedBytes() > 0) {
             times.pause();
-            flushed += replies.unflushed;
-            unflushed -= replies.unflushed;
+            flushed += replies.unflushedBytes();
+            unflushed -= replies.unflushedBytes();
             replies.flushReplies();
         }
     }
@@ -304,7 +302,7 @@ public final class ReplyScheduler {
             operation.markFailed(operation.isWrite() ? WRITE_REPLY_TOO_LONG : ReadExecutor.REPLY_BUFFER_FULL);
             operation.recorded = null;
             // The error tells the client to check the write's effect, so the client's next reads must see that write.
-            operation.replies.highestIndexShown = Math.max(operation.replies.highestIndexShown, operation.index);
+            operation.replies.reads.onIndexShown(operation.index);
             return;
         }
         operation.markDone();
@@ -346,15 +344,15 @@ public final class ReplyScheduler {
             boolean hasMore = head != null && flushed >= share && replies.canAnswerMore();
             // Flush before writing the next connection's replies, because the replies of all connections might not fit
             // into memory.
-            replies.touched = false;
-            unflushed -= replies.unflushed;
+            replies.setTouched(false);
+            unflushed -= replies.unflushedBytes();
             times.pause();
             reads.countReads();
             replies.finishBatch();
             if (head != null && (head.blockedAs() != null || head.isBlockedAtLeader())) {
                 replies.onHeadBlocked();
             }
-            if (!replies.undispatched.isEmpty()) {
+            if (!replies.dispatch.undispatched.isEmpty()) {
                 dispatcher.dispatch(replies);
             }
             if (hasMore) {
@@ -399,7 +397,7 @@ public final class ReplyScheduler {
             }
             case DONE -> {
                 RecordedReply recorded = head.recorded;
-                replies.highestIndexShown = Math.max(replies.highestIndexShown, head.index);
+                replies.reads.onIndexShown(head.index);
                 if (recorded != null) {
                     replies.guard().mustBeComplete(head.holdsBackLater);
                     replies.guard().run(sink, reply -> recorded.replay(replies.guard()), "a command");

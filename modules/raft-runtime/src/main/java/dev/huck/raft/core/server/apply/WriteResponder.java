@@ -131,7 +131,7 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
     private void completeWrite(QueuedClientCommand write, AppliedWriteContext context, boolean atHead) {
         ReplyQueue replies = write.replies;
         boolean isDelivered = replies.guard().wasDelivered();
-        replies.highestIndexShown = Math.max(replies.highestIndexShown, context.index());
+        replies.reads.onIndexShown(context.index());
         replyScheduler.touch(replies);
         if (write.holdsBackLater) {
             write.blocking().setDeliveryListener(isDelivered ? deliveryAcks.forLastCommand(context) : null);

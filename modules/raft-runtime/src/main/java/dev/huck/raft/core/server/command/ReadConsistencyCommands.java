@@ -21,7 +21,7 @@ final class ReadConsistencyCommands {
                         .help("Returns the highest log index that the replies on this connection reflect."),
                 // Answered after the earlier commands, because the index must reflect their replies.
                 (client, command) -> client.answerOnMachineThread(
-                        reply -> reply.integer(client.replies().highestIndexShown), command));
+                        reply -> reply.integer(client.replies().reads.highestIndexShown()), command));
         table.add(
                 CommandSpec.of("raft|read", Arity.atLeast(2))
                         .help(

@@ -85,7 +85,7 @@ final class WaitAofCommand {
             this.wantedLocal = wantedLocal;
             this.wantedReplicas = wantedReplicas;
             this.timeoutNanos = timeoutNanos;
-            this.index = client.replies().highestIndexShown;
+            this.index = client.replies().reads.highestIndexShown();
         }
 
         CompletionStage<Consumer<Reply>> start() {

@@ -77,8 +77,8 @@ final class WaitCommand {
     /** Whether a command must stop waiting, because of its timeout or because its client has disconnected. */
     static boolean isExpired(GroupChannel client, long waitedNanos, long timeoutNanos) {
         return waitedNanos >= timeoutNanos
-                || client.replies().isClosed()
-                || (client.replies().isLeaving() && waitedNanos >= HALF_CLOSED_TIMEOUT_NANOS);
+                || client.replies().client.isClosed()
+                || (client.replies().client.isLeaving() && waitedNanos >= HALF_CLOSED_TIMEOUT_NANOS);
     }
 
     private void poll(
@@ -88,7 +88,7 @@ final class WaitCommand {
             long since,
             long timeoutNanos,
             CompletableFuture<Consumer<Reply>> answer) {
-        long replicas = countReplicas(topology.view(), client.replies().highestIndexShown);
+        long replicas = countReplicas(topology.view(), client.replies().reads.highestIndexShown());
         replicas += followers.count(wanted - replicas);
         if (replicas >= wanted || isExpired(client, environment.nanoTime() - since, timeoutNanos)) {
             long counted = replicas;
@@ -111,7 +111,7 @@ final class WaitCommand {
 
         /** @param needed how many servers the client waits for; asking them for their offsets costs a log entry */
         long count(long needed) {
-            boolean isApplied = client.runner().appliedIndex() >= client.replies().highestIndexShown;
+            boolean isApplied = client.runner().appliedIndex() >= client.replies().reads.highestIndexShown();
             ReplicationInfo stream = client.machine().replication();
             if (stream == null || !isApplied) {
                 return 0;

@@ -157,7 +157,7 @@ final class ChannelSubscriptions {
             if (!hasRun
                     && previous != null
                     && previous.next == operation
-                    && !replies.isClosed()
+                    && !replies.client.isClosed()
                     && subscriptions().startNextGroup()) {
                 run();
                 var unused = awaitCount();
@@ -181,7 +181,7 @@ final class ChannelSubscriptions {
 
         /** Starts the reply, when the command is at the head of the queue. */
         private CompletionStage<Consumer<Reply>> answer() {
-            if (replies.isClosed()) {
+            if (replies.client.isClosed()) {
                 return CompletableFuture.completedFuture(ChannelSubscriptions::writeNothing);
             }
             if (!hasRun) {

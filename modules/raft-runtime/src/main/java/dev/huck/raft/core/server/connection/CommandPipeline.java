@@ -80,7 +80,7 @@ final class CommandPipeline {
 
     /** Whether the connection accepts no more commands. */
     boolean isClosed() {
-        return replies.isClosed() || dropped;
+        return replies.client.isClosed() || dropped;
     }
 
     /** Sets the counter for the next operation or reply; null if it does not count as a call. */
@@ -254,7 +254,7 @@ final class CommandPipeline {
             if (isSubmitted) {
                 proposer.submit(requests);
             } else {
-                replies.addUndispatched(requests.size());
+                replies.dispatch.addUndispatched(requests.size());
                 runner.dispatch(replies, requests);
             }
         }
@@ -263,12 +263,12 @@ final class CommandPipeline {
 
     /** Prepares requests to go straight to the event loop. Returns false if the state machine thread has to dispatch them. */
     private boolean prepareToSubmit(List<QueuedClientCommand> requests) {
-        int order = replies.returned();
+        int order = replies.dispatch.returned();
         if (replies.term == 0) {
-            if (batchHoldsBack || replies.hasUndispatched() || mustWaitForLeader()) {
+            if (batchHoldsBack || replies.dispatch.hasUndispatched() || mustWaitForLeader()) {
                 return false;
             }
-            if (replies.isForwardedBy(proposer)) {
+            if (replies.client.isForwardedBy(proposer)) {
                 if (!proposer.answersForwardedWrites() || requests.stream().anyMatch(CommandPipeline::mayNeedProxy)) {
                     return false;
                 }
@@ -290,7 +290,7 @@ final class CommandPipeline {
      * leader.
      */
     private boolean mustWaitForLeader() {
-        return replies.waitsForLeaders() && proposer.leaderWaitNanos() > 0;
+        return replies.client.waitsForLeaders() && proposer.leaderWaitNanos() > 0;
     }
 
     /** Ends the batch: flushes the replies written by the connection's thread, and passes the other operations on. */
@@ -306,7 +306,7 @@ final class CommandPipeline {
     void close() {
         hasUnflushedReplies = false;
         publish();
-        replies.close();
+        replies.client.close();
     }
 
     /** Recomputes the memory that the connection's operations hold, in bytes. */

@@ -112,7 +112,7 @@ public final class CommandPreparer {
 
         /** Starts the preparation, and returns a future for the function that writes the reply. */
         CompletionStage<Consumer<Reply>> begin() {
-            long seen = Math.max(outer.highestIndexShown, wanted.minIndex());
+            long seen = Math.max(outer.reads.highestIndexShown(), wanted.minIndex());
             ReadOptions reading = new ReadOptions(wanted.consistency(), wanted.maxStale(), seen);
             worker(outer.number).execute(() -> run(reading));
             return reply;
@@ -129,7 +129,7 @@ public final class CommandPreparer {
         }
 
         private void run(ReadOptions reading) {
-            if (outer.preparationDepth == MAX_DEPTH) {
+            if (outer.client.preparationDepth() == MAX_DEPTH) {
                 reply.complete(to -> to.error("ERR the command is prepared again and again; nothing was done"));
                 return;
             }
@@ -149,9 +149,9 @@ public final class CommandPreparer {
             if (!hasClientLeft) {
                 GroupChannel inner =
                         new GroupChannel(this, context, runner, ClientKind.INTERNAL, 0, principal).using(settings);
-                inner.replies().fence(outer.fencingTerm());
+                inner.replies().client.fence(outer.client.fencingTerm());
                 commands = inner;
-                inner.submitPrepared(command, reading, outer.preparationDepth);
+                inner.submitPrepared(command, reading, outer.client.preparationDepth());
                 inner.flush();
             }
         }
@@ -161,7 +161,7 @@ public final class CommandPreparer {
             for (byte[] each : bytes.take()) {
                 long shown = commands == null ? 0 : commands.highestIndexShown();
                 reply.complete(to -> {
-                    outer.highestIndexShown = Math.max(outer.highestIndexShown, shown);
+                    outer.reads.onIndexShown(shown);
                     ReplyCodec.replay(each, to);
                 });
             }

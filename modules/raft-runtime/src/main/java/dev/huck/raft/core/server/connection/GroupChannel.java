@@ -88,7 +88,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
                 context.counters(), context.current(), context.pubSub(), context.wallClock(), connection);
         this.isExternal = kind == ClientKind.EXTERNAL;
         if (isExternal) {
-            replies.waitForLeaders();
+            replies.client.waitForLeaders();
             context.counters().connected.incrementAndGet();
             context.counters().connections.increment();
         }
@@ -109,7 +109,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
         ConnectionPrincipal principal =
                 isTrusted ? null : context.newPrincipal(connection.remote(), connection::description);
         GroupChannel channel = new GroupChannel(connection, context, runner, ClientKind.EXTERNAL, 0, principal);
-        channel.replies.highestIndexShown = seenIndex;
+        channel.replies.reads.onIndexShown(seenIndex);
         if (principal != null) {
             context.connections().register(channel);
         }
@@ -335,7 +335,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
      * @param depth the number of earlier preparations that led to this preparation
      */
     void submitPrepared(Command command, ReadOptions options, int depth) {
-        replies.preparationDepth = depth + 1;
+        replies.client.setPreparationDepth(depth + 1);
         queuer.route(command, options);
     }
 
@@ -586,7 +586,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
 
     @Override
     public boolean isBlocked() {
-        return replies.blockedCommand != null || replies.blockedAtLeader != null;
+        return replies.blockedCommand() != null || replies.blockedAtLeader() != null;
     }
 
     @Override
@@ -609,12 +609,12 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
      * other clients' pushes.
      */
     private void cancelBlockedCommand() {
-        CommandPosition waiting = replies.blockedCommand;
-        if (waiting != null && !waiting.equals(replies.blockedWhenClientLeft)) {
-            replies.blockedWhenClientLeft = waiting;
+        CommandPosition waiting = replies.blockedCommand();
+        if (waiting != null && !replies.client.hasCancelled(waiting)) {
+            replies.client.markCancelled(waiting);
             runner.cancel(waiting);
         }
-        QueuedClientCommand forwarded = replies.blockedAtLeader;
+        QueuedClientCommand forwarded = replies.blockedAtLeader();
         if (forwarded != null) {
             context.proposer().onClientLeft(forwarded);
         }
@@ -636,14 +636,14 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
 
     @Override
     public void inputEnded() {
-        replies.endInput();
+        replies.client.endInput();
         cancelBlockedCommand();
         runner.wake(replies); // A command of this client may be blocked already.
     }
 
     @Override
     public void closed() {
-        if (!replies.isClosed()) {
+        if (!replies.client.isClosed()) {
             pipeline.close();
             caller.attach(null);
             cancelBlockedCommand();

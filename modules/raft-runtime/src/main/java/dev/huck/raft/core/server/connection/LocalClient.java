@@ -109,20 +109,20 @@ public final class LocalClient implements InternalClient, ForwardingAware {
      */
     public static LocalClient forwarding(SharedConnectionContext context, StateMachineRunner runner) {
         LocalClient client = internal(context, runner);
-        client.commands.replies().alwaysForward();
+        client.commands.replies().client.alwaysForward();
         return client;
     }
 
     /** Creates a client whose commands only this node may replicate, as the leader of the given term. */
     public static LocalClient fenced(SharedConnectionContext context, StateMachineRunner runner, long term) {
         LocalClient client = new LocalClient(context, runner);
-        client.commands.replies().fence(term);
+        client.commands.replies().client.fence(term);
         return client;
     }
 
     /** Makes this client's commands wait for a limited time if no leader is known. */
     public void waitForLeaders() {
-        commands.replies().waitForLeaders();
+        commands.replies().client.waitForLeaders();
     }
 
     /**

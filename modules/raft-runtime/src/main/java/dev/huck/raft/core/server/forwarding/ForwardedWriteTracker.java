@@ -198,7 +198,7 @@ public final class ForwardedWriteTracker {
                     .add(operation);
         }
         connections.forEach((replies, group) -> {
-            replies.unresolvedGroups++;
+            replies.dispatch.addUnresolvedGroups(1);
             QueuedClientCommand first =
                     group.stream().filter(each -> each.isWrite()).findFirst().orElseThrow();
             long since = first.isBlockedAtLeader() ? environment.nanoTime() : first.startedAt;
@@ -232,7 +232,7 @@ public final class ForwardedWriteTracker {
                     outcome.fail(operation, error);
                 }
             }
-            each.replies.unresolvedGroups--;
+            each.replies.dispatch.addUnresolvedGroups(-1);
             outcome.requeue(each.operations);
         }
     }

@@ -65,7 +65,7 @@ public final class KeyTracker implements KeyListener {
      * @param mayRead whether the client's user may read a key
      */
     public void start(ReplyQueue replies, TrackingOptions options, Predicate<byte[]> mayRead) {
-        if (replies.isClosed()) {
+        if (replies.client.isClosed()) {
             return; // The disconnect has overtaken the command, and nothing would end the tracking.
         }
         TrackingClient client = clients.get(replies);

@@ -125,7 +125,7 @@ public abstract sealed class QueuedClientCommand implements ClientRequest
 
     @Override
     public long term() {
-        return replies.term != 0 ? replies.term : replies.fencingTerm();
+        return replies.term != 0 ? replies.term : replies.client.fencingTerm();
     }
 
     @Override
@@ -135,17 +135,17 @@ public abstract sealed class QueuedClientCommand implements ClientRequest
 
     @Override
     public boolean mayReturn() {
-        return replies.waitsForLeaders() && !isOverdue;
+        return replies.client.waitsForLeaders() && !isOverdue;
     }
 
     @Override
     public boolean isInOrder() {
-        return requeuedBefore == replies.returned();
+        return requeuedBefore == replies.dispatch.returned();
     }
 
     @Override
     public void willReturn() {
-        replies.willReturn();
+        replies.dispatch.willReturn();
     }
 
     @Override
@@ -216,7 +216,7 @@ public abstract sealed class QueuedClientCommand implements ClientRequest
     /** Drops the references, because the queue keeps the last operation as a link while the client is idle. */
     void markAnswered() {
         if (isProxied()) {
-            replies.addProxied(-1);
+            replies.dispatch.addProxied(-1);
         }
         state = OperationState.GONE;
         command = null;
@@ -238,15 +238,15 @@ public abstract sealed class QueuedClientCommand implements ClientRequest
     public void markSent(boolean isLeaderOverdue) {
         dispatch = wasReturned() ? Dispatch.SENT_AGAIN : Dispatch.SENT;
         isOverdue = isLeaderOverdue;
-        requeuedBefore = replies.requeuedCount;
+        requeuedBefore = replies.dispatch.requeuedCount();
     }
 
     /** Records that the operation goes to the leader. The connection's thread may do so for an appended write that is not queued yet. */
     public void markForwarded(boolean isAppended) {
         forwarding = new ForwardingState(command, isAppended);
         if (!isAppended) {
-            replies.addProxied(1);
-            replies.isolatedReads += isWrite() ? 0 : 1;
+            replies.dispatch.addProxied(1);
+            replies.reads.isolatedReads += isWrite() ? 0 : 1;
         }
     }
 
@@ -259,7 +259,7 @@ public abstract sealed class QueuedClientCommand implements ClientRequest
 
     /** Whether an earlier read of the connection is neither answered nor forwarded. */
     public boolean followsUnansweredRead() {
-        return readsBefore > replies.isolatedReads;
+        return readsBefore > replies.reads.isolatedReads;
     }
 
     /** Records that this node has applied the write, so that the forwarding link awaits no reply to it. */
@@ -279,10 +279,10 @@ public abstract sealed class QueuedClientCommand implements ClientRequest
         takeOutgoing();
         // A decided operation stays forwarded, because earlier operations must still see that the leader executed it.
         if (forwarding != null && !isDecided()) {
-            replies.addProxied(isProxied() ? -1 : 0);
+            replies.dispatch.addProxied(isProxied() ? -1 : 0);
             forwarding = null;
             if (this instanceof QueuedRead) {
-                replies.isolatedReads--;
+                replies.reads.isolatedReads--;
             }
         }
     }
@@ -326,6 +326,6 @@ public abstract sealed class QueuedClientCommand implements ClientRequest
 
     /** Whether the write has blocked and its client has stopped sending, and so is treated as disconnected. */
     public boolean isAbandonedByClient() {
-        return holdsBackLater && blocking != null && blocking.hasBlocked() && replies.isLeaving();
+        return holdsBackLater && blocking != null && blocking.hasBlocked() && replies.client.isLeaving();
     }
 }

@@ -106,7 +106,7 @@ public final class QueuedRead extends QueuedClientCommand {
         reader = null;
         argument = null;
         if (!isForwarded()) {
-            replies.isolatedReads++; // A forwarded read was counted when it was sent.
+            replies.reads.isolatedReads++; // A forwarded read was counted when it was sent.
         }
     }
 }

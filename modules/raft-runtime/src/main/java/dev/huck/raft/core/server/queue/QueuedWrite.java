@@ -30,7 +30,7 @@ public final class QueuedWrite extends QueuedClientCommand {
 
     public void markOutcomeUnknown() {
         isOutcomeUnknown = true;
-        replies.unknownWrites++;
+        replies.reads.unknownWrites++;
     }
 
     @Override
@@ -38,7 +38,7 @@ public final class QueuedWrite extends QueuedClientCommand {
         super.markAnswered();
         responder = null;
         if (isOutcomeUnknown) {
-            replies.unknownWrites--;
+            replies.reads.unknownWrites--;
         }
     }
 }

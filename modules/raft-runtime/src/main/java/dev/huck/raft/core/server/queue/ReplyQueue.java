@@ -11,18 +11,15 @@ import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.server.machine.CommandPosition;
 import dev.huck.raft.core.server.request.ForwardedConnection;
-import dev.huck.raft.core.server.request.Proposer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * Holds the unanswered operations of one connection, and sends their replies. State machine thread only, unless stated
- * otherwise.
+ * otherwise. While no operation is in progress, the connection's thread may write replies instead.
  */
 public final class ReplyQueue {
     private static final Logger LOG = EngineLogger.of(ReplyQueue.class);
@@ -43,72 +40,35 @@ public final class ReplyQueue {
      */
     public final long term;
 
+    /** What the connection's thread has set. Thread-safe. */
+    public final ClientStatus client = new ClientStatus();
+
+    public final ClientCommandQueue queue = new ClientCommandQueue();
+    public final DispatchState dispatch = new DispatchState();
+    public final ReadState reads = new ReadState();
+
     /** Used by whichever thread currently may write replies. */
     private final ExactlyOneReplyGuard guard;
-    /** Whether the client has disconnected. Thread-safe; set by the connection's thread. */
-    private volatile boolean closed;
-    /**
-     * Whether the client has closed its sending side, and so may be gone. Thread-safe; set by the connection's thread.
-     */
-    private volatile boolean inputEnded;
     /** The highest log index that a flushed reply has reflected. Thread-safe. */
     private volatile long publishedIndex;
-    /** The number of operations that the state machine thread still has to dispatch. Thread-safe. */
-    private final AtomicInteger undispatchedCount = new AtomicInteger();
-    /** The number of operations that the replicator has returned. Thread-safe. */
-    private final AtomicInteger returned = new AtomicInteger();
-    /** Whether commands wait for a leader instead of failing at once. Thread-safe. */
-    private volatile boolean waitsForLeaders;
-    /** Whether commands are forwarded to the leader even if other clients are redirected. Thread-safe. */
-    private volatile boolean alwaysForwards;
-    /** The only term in which the commands of a leader task may be replicated; 0 for other clients. Thread-safe. */
-    private volatile long fencingTerm;
     /** Whether the connection has a pub/sub subscription. Thread-safe; set by the state machine thread. */
     private volatile boolean subscribes;
     /** The connection's blocked command, if this node proposed it. Thread-safe; set by the state machine thread. */
-    public volatile @Nullable CommandPosition blockedCommand;
+    private volatile @Nullable CommandPosition blockedCommand;
     /**
      * The connection's forwarded command that is blocked at the leader. Thread-safe; set by the state machine thread.
      */
-    public volatile @Nullable QueuedClientCommand blockedAtLeader;
-    /** The command that was blocked when the client left. Thread-safe; set by the connection's thread. */
-    public volatile @Nullable CommandPosition blockedWhenClientLeft;
+    private volatile @Nullable QueuedClientCommand blockedAtLeader;
 
-    public final ClientCommandQueue queue = new ClientCommandQueue();
-    /** The number of {@link #returned} operations that the state machine thread has requeued. */
-    public int requeuedCount;
-    /** The number of writes in the queue that have failed with {@code UNKNOWN}. */
-    public int unknownWrites;
     /** The bytes of buffered replies that wait for earlier replies; included in {@link ConnectionBackpressure#reservedBytes}. */
-    public long recordedBytes;
-    /** The bytes of unflushed replies, as last counted by the reply scheduler. */
-    public long unflushed;
-    /** The operations that need the replicator but wait behind earlier operations. */
-    public final ArrayDeque<QueuedClientCommand> undispatched = new ArrayDeque<>();
-    /**
-     * The number of groups of forwarded commands whose outcome is open after a leader change. No command is dispatched
-     * until this number is 0.
-     */
-    public int unresolvedGroups;
-    /** The dispatched command that holds back all later commands; null if no command does. */
-    private @Nullable QueuedClientCommand holder;
-    /** The number of unanswered operations that the leader runs for a proxy client. */
-    private int proxied;
+    private long recordedBytes;
+    /** The bytes of unflushed replies, as last counted. */
+    private long unflushed;
 
-    /** The number of reads that can't see later commands, because they are answered or forwarded. */
-    public long isolatedReads;
-    /** The number of nested preparations that led to this connection's command. Set before the command is submitted. */
-    public int preparationDepth;
-    /** The highest log index that a reply has reflected. Later replies never use an older state. */
-    public long highestIndexShown;
-    /** Whether the last read timed out. Pipelined reads that have waited as long then time out together with it. */
-    public boolean lastReadTimedOut;
-    /** The time at which the last timed-out read started to wait. */
-    public long timedOutReadSince;
     /** Whether the connection will be processed at the end of the current batch. */
-    public boolean touched;
+    private boolean touched;
     /** Whether the connection waits for more entries to be applied, or for a leader. */
-    public boolean isDeferred;
+    private boolean isDeferred;
 
     /** Whether the connection receives pushed messages in addition to replies. */
     private boolean receivesPushes;
@@ -134,26 +94,16 @@ public final class ReplyQueue {
 
     // ---- thread-safe methods
 
-    /** Records that the client has disconnected. */
-    public void close() {
-        closed = true;
-    }
-
-    public boolean isClosed() {
-        return closed;
-    }
-
-    public void endInput() {
-        inputEnded = true;
-    }
-
-    /** Whether the client has disconnected or closed its sending side. */
-    public boolean isLeaving() {
-        return closed || inputEnded;
-    }
-
     public long publishedIndex() {
         return publishedIndex;
+    }
+
+    public @Nullable CommandPosition blockedCommand() {
+        return blockedCommand;
+    }
+
+    public @Nullable QueuedClientCommand blockedAtLeader() {
+        return blockedAtLeader;
     }
 
     /**
@@ -165,68 +115,9 @@ public final class ReplyQueue {
         return atLeader == null ? blockedCommand : atLeader.blockedAs();
     }
 
-    /** Makes commands wait for a limited time when no leader is known, instead of failing at once. */
-    public void waitForLeaders() {
-        waitsForLeaders = true;
-    }
-
-    public boolean waitsForLeaders() {
-        return waitsForLeaders;
-    }
-
-    /** Makes this connection's commands be forwarded to the leader even if other clients are redirected. */
-    public void alwaysForward() {
-        alwaysForwards = true;
-    }
-
-    /**
-     * Lets only this node replicate the connection's commands, as the leader of the given term. The commands are not
-     * forwarded, and wait for no other leader. Called before the first command.
-     *
-     * @param leaderTerm the term; 0 for no restriction
-     */
-    public void fence(long leaderTerm) {
-        fencingTerm = leaderTerm;
-        waitsForLeaders = waitsForLeaders && leaderTerm == 0;
-    }
-
-    /** Returns the term that was passed to {@link #fence}; 0 if the connection is not restricted. */
-    public long fencingTerm() {
-        return fencingTerm;
-    }
-
-    /** Whether this connection's commands are currently forwarded to the leader. */
-    public boolean isForwardedBy(Proposer proposer) {
-        return fencingTerm == 0 && (alwaysForwards ? proposer.canForward() : proposer.forwards());
-    }
-
     /** Whether the connection has a pub/sub subscription, which forbids most commands in RESP2. */
     public boolean subscribes() {
         return subscribes;
-    }
-
-    /** Records that this many operations are being handed to the state machine thread for dispatch. */
-    public void addUndispatched(int count) {
-        undispatchedCount.addAndGet(count);
-    }
-
-    public boolean hasUndispatched() {
-        return undispatchedCount.get() > 0;
-    }
-
-    /**
-     * Records that an operation is about to be returned to the state machine thread, which will dispatch it again. The
-     * order of the two increments matters: a thread that sees the new {@link #returned} count also sees that later
-     * operations must go through the state machine thread.
-     */
-    void willReturn() {
-        undispatchedCount.incrementAndGet();
-        returned.incrementAndGet();
-    }
-
-    /** Returns the number of returned operations. Call this method before {@link #hasUndispatched}. */
-    public int returned() {
-        return returned.get();
     }
 
     // ---- methods for the thread that currently may write replies
@@ -247,7 +138,7 @@ public final class ReplyQueue {
 
     /** Returns the message of the last reply if that reply is an error, and otherwise null. */
     public @Nullable String lastError() {
-        return closed ? null : connection.replies().lastError();
+        return client.isClosed() ? null : connection.replies().lastError();
     }
 
     /** Closes the connection at once, for example because its replies would not match its commands. */
@@ -270,7 +161,7 @@ public final class ReplyQueue {
     }
 
     public void flush() {
-        publishedIndex = highestIndexShown;
+        publishedIndex = reads.highestIndexShown();
         try {
             if (!afterSending.isEmpty() && connection.replies() instanceof OutputRecorder recorder) {
                 // The checks travel with the replies, because the client may leave the group once it has those.
@@ -290,6 +181,28 @@ public final class ReplyQueue {
 
     // ---- methods for the state machine thread
 
+    public void setBlockedCommand(@Nullable CommandPosition position) {
+        blockedCommand = position;
+    }
+
+    public void setBlockedAtLeader(@Nullable QueuedClientCommand write) {
+        blockedAtLeader = write;
+    }
+
+    /** Sets whether the connection will be processed at the end of the batch, and returns whether that is a change. */
+    public boolean setTouched(boolean value) {
+        boolean isChange = touched != value;
+        touched = value;
+        return isChange;
+    }
+
+    /** Sets whether the connection waits for entries or a leader, and returns whether that is a change. */
+    public boolean setDeferred(boolean value) {
+        boolean isChange = isDeferred != value;
+        isDeferred = value;
+        return isChange;
+    }
+
     /** Closes the connection instead of sending a reply. */
     public void hangUp() {
         hasHungUp = true;
@@ -298,63 +211,7 @@ public final class ReplyQueue {
 
     /** Returns the sink for replies; null once the client has disconnected. */
     public @Nullable ReplySink sink() {
-        return closed || hasHungUp ? null : connection.replies();
-    }
-
-    /**
-     * Whether no operation may be dispatched until an earlier command has its result. Having the result is enough,
-     * because the reply may still wait for an earlier read that was returned and must be dispatched again.
-     */
-    public boolean isHeldBack() {
-        return unresolvedGroups > 0 || (holder != null && !holder.isDecided());
-    }
-
-    /**
-     * Records a dispatched operation. If the operation holds back later operations, they go through the state machine
-     * thread until it is answered.
-     */
-    public void holdBack(QueuedClientCommand sent) {
-        if (sent.holdsBackLater && sent.state() != QueuedClientCommand.OperationState.GONE) {
-            if (holder == null) {
-                undispatchedCount.incrementAndGet();
-            }
-            holder = sent;
-        }
-    }
-
-    /**
-     * Removes and returns the operation that holds back later operations. That operation still counts as undispatched.
-     */
-    public @Nullable QueuedClientCommand takeHolder() {
-        QueuedClientCommand taken = holder;
-        holder = null;
-        return taken;
-    }
-
-    /** Stops an operation from holding back later operations, because it was answered or returned. */
-    public void release(QueuedClientCommand sent) {
-        if (sent == holder) {
-            holder = null;
-            undispatchedCount.decrementAndGet();
-        }
-    }
-
-    /**
-     * Counts the operations that the leader runs for a proxy client. Until they are answered, later operations go through the state machine
-     * thread.
-     */
-    void addProxied(int count) {
-        undispatchedCount.addAndGet(count);
-        proxied += count;
-    }
-
-    public boolean hasProxied() {
-        return proxied > 0;
-    }
-
-    /** Records that this many operations have been dispatched or answered. */
-    public void removeUndispatched(int count) {
-        undispatchedCount.addAndGet(-count);
+        return client.isClosed() || hasHungUp ? null : connection.replies();
     }
 
     /** Writes a message that is not a reply, after the last reply. */
@@ -406,9 +263,14 @@ public final class ReplyQueue {
                 answeredBytes += head.recorded.cost();
                 recordedBytes -= head.recorded.cost();
             }
-            release(head);
+            dispatch.release(head);
             queue.pop();
         }
+    }
+
+    /** Returns the bytes of the buffered replies that wait for earlier replies. */
+    public long bufferedReplyBytes() {
+        return recordedBytes;
     }
 
     /** Returns the maximum length of a reply that has to be buffered behind earlier replies. */
@@ -435,18 +297,25 @@ public final class ReplyQueue {
      * pending commands take more than half of the memory budget.
      */
     public boolean canAnswerMore() {
-        return closed || connection.isWritable() || backpressure.isMemoryLow();
+        return client.isClosed() || connection.isWritable() || backpressure.isMemoryLow();
     }
 
-    /** Returns the bytes of replies that are written but not flushed. */
+    /** Counts the replies that are written but not flushed, and returns by how many bytes they have grown. */
+    public long countUnflushed() {
+        long before = unflushed;
+        unflushed = client.isClosed() ? 0 : connection.replies().mark();
+        return unflushed - before;
+    }
+
+    /** Returns the bytes of unflushed replies, as last {@linkplain #countUnflushed counted}. */
     public long unflushedBytes() {
-        return closed ? 0 : connection.replies().mark();
+        return unflushed;
     }
 
     /** Flushes the replies that were written since the last flush. */
     public void flushReplies() {
         unflushed = 0;
-        if (unsent && !closed) {
+        if (unsent && !client.isClosed()) {
             unsent = false;
             flush();
         }
@@ -462,7 +331,7 @@ public final class ReplyQueue {
         CommandPosition blocked = head == null ? null : head.blockedAs();
         if (connection instanceof ForwardedConnection remote && blocked != null) {
             remote.notifyBlocked(blocked.packed());
-        } else if (inputEnded) {
+        } else if (client.hasInputEnded()) {
             abort();
         }
     }

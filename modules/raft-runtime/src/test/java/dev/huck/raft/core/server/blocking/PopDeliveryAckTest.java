@@ -141,7 +141,7 @@ class PopDeliveryAckTest extends PopDeliveryTestBase {
     @Test
     void followerSendsAckAfterRelayingLeadersReply() {
         TestClient guest = blockedAtLeader();
-        relay(guest.session.home().replies().blockedAtLeader, reply -> reply.text("registered"));
+        relay(guest.session.home().replies().blockedAtLeader(), reply -> reply.text("registered"));
         assertEquals("$registered", guest.received());
         shell.commit("push registered");
         assertQueueHolds("[receipt]");
@@ -194,7 +194,7 @@ class PopDeliveryAckTest extends PopDeliveryTestBase {
     void followerSendsNoAckForReplyTruncatedByTransport() {
         TestClient guest = blockedAtLeader();
         ((TextReplySink) guest.connection.replies()).cuts = true;
-        relay(guest.session.home().replies().blockedAtLeader, reply -> reply.text("registered"));
+        relay(guest.session.home().replies().blockedAtLeader(), reply -> reply.text("registered"));
         shell.commit("push registered");
         assertQueueHolds("[registered]");
     }
@@ -202,7 +202,7 @@ class PopDeliveryAckTest extends PopDeliveryTestBase {
     @Test
     void followerSendsNoAckForTooLongReply() {
         TestClient guest = blockedAtLeader();
-        relay(guest.session.home().replies().blockedAtLeader, reply -> reply.error(ExactlyOneReplyGuard.TOO_LONG));
+        relay(guest.session.home().replies().blockedAtLeader(), reply -> reply.error(ExactlyOneReplyGuard.TOO_LONG));
         shell.commit("push registered");
         assertQueueHolds("[registered]");
     }

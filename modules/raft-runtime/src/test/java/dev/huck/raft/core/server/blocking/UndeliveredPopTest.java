@@ -132,7 +132,7 @@ class UndeliveredPopTest extends PopDeliveryTestBase {
     @Test
     void followerPushesBackElementPoppedBeforeLeaderLearnsOfDisconnect() {
         TestClient gone = blockedAtLeader();
-        QueuedClientCommand pop = gone.session.home().replies().blockedAtLeader;
+        QueuedClientCommand pop = gone.session.home().replies().blockedAtLeader();
         gone.session.closed();
         shell.machines.fail(List.of(pop), ReplicationErrors.UNKNOWN);
         shell.commit("push a");
@@ -142,7 +142,7 @@ class UndeliveredPopTest extends PopDeliveryTestBase {
     @Test
     void followerPushesBackElementThatLeaderSendsAfterDisconnect() {
         TestClient gone = blockedAtLeader();
-        QueuedClientCommand pop = gone.session.home().replies().blockedAtLeader;
+        QueuedClientCommand pop = gone.session.home().replies().blockedAtLeader();
         gone.session.inputEnded();
         relay(pop, reply -> reply.text("a"));
         assertEquals("", gone.received());
@@ -176,7 +176,7 @@ class UndeliveredPopTest extends PopDeliveryTestBase {
     @Test
     void elementDeliveredByFollowerIsNotPushedBack() {
         TestClient guest = blockedAtLeader();
-        relay(guest.session.home().replies().blockedAtLeader, reply -> reply.text("a"));
+        relay(guest.session.home().replies().blockedAtLeader(), reply -> reply.text("a"));
         assertEquals("$a", guest.received());
         guest.session.closed();
         shell.commit("push a");

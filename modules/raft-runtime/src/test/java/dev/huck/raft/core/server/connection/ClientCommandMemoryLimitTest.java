@@ -70,7 +70,7 @@ final class ClientCommandMemoryLimitTest {
         shell.manualThread.run();
         for (TestClient guest : guests) {
             assertEquals(0, guest.session.heldBytes());
-            assertEquals(0, guest.session.home().replies().recordedBytes);
+            assertEquals(0, guest.session.home().replies().bufferedReplyBytes());
         }
         assertEquals(0, budget.held());
     }
@@ -248,8 +248,8 @@ final class ClientCommandMemoryLimitTest {
         shell.commitAll();
         shell.manualThread.run();
         assertTrue(
-                guest.session.home().replies().recordedBytes <= budget.connectionLimit(),
-                guest.session.home().replies().recordedBytes + " bytes");
+                guest.session.home().replies().bufferedReplyBytes() <= budget.connectionLimit(),
+                guest.session.home().replies().bufferedReplyBytes() + " bytes");
         release();
         String received = guest.received();
         assertEquals(3, count(received, "-UNKNOWN the command was executed, but its reply was too long"));

@@ -116,6 +116,6 @@ final class PipelineLimitsTest {
         String busy = "-BUSY too many replies are waiting for a slow command; nothing was read";
         assertEquals(4, received.split(busy, -1).length - 1);
         assertTrue(received.endsWith(" :1"));
-        assertEquals(0, client.session.home().replies().recordedBytes);
+        assertEquals(0, client.session.home().replies().bufferedReplyBytes());
     }
 }
