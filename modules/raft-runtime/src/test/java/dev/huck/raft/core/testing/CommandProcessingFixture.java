@@ -232,6 +232,11 @@ public final class CommandProcessingFixture {
         return snapshots.newest() == null ? null : snapshots.newest().position();
     }
 
+    /** Asks the state machine thread for a snapshot. */
+    public void takeSnapshot() {
+        machines.execute(machines.persistence()::takeSnapshot);
+    }
+
     /** A fake client connection and the server's handler for it. */
     public final class TestClient {
         public final TestConnection connection;

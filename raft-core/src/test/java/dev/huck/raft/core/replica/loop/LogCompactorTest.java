@@ -52,7 +52,7 @@ final class LogCompactorTest {
     LogCompactorTest() throws IOException {
         shell.boot();
         shell.commit("inc");
-        shell.machines.takeSnapshot();
+        shell.takeSnapshot();
         run();
     }
 

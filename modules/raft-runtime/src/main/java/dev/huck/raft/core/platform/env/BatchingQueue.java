@@ -111,12 +111,6 @@ public final class BatchingQueue<T> {
         wake();
     }
 
-    /** Removes and returns the next item, if any. Only for the consumer thread. */
-    @Nullable
-    public T poll() {
-        return queue.poll();
-    }
-
     private void run() {
         // The flag is cleared first, so that items added later schedule another batch.
         scheduled.set(false);

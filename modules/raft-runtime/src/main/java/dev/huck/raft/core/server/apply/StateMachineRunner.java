@@ -365,10 +365,6 @@ public final class StateMachineRunner implements RequestOutcomes {
         });
     }
 
-    public void takeSnapshot() {
-        inbox.execute(parts.persistence::takeSnapshot);
-    }
-
     public void requestTick() {
         inbox.execute(() -> {
             if (state.allSupportBlocking()) {

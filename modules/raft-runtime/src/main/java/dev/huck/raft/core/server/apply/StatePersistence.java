@@ -216,7 +216,7 @@ public final class StatePersistence {
         }
     }
 
-    void takeSnapshot() {
+    public void takeSnapshot() {
         save(snapshots::capture);
     }
 

@@ -180,10 +180,6 @@ public final class ForwardedWriteTracker {
         return origin == null || origin.store() != store ? null : sent.get(origin.number());
     }
 
-    public long gaps() {
-        return gaps;
-    }
-
     /** Records a gap: the state machine was replaced, or leaders may log commands without their origins. */
     public void recordGap() {
         gaps++;

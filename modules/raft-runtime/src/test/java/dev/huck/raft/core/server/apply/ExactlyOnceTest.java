@@ -99,7 +99,7 @@ class ExactlyOnceTest {
     void commandIncludedInSnapshotIsNotRepeatedAfterRestart() throws IOException {
         String session = open();
         assertEquals(":1", write(session + "1 1 inc"));
-        shell.machines.takeSnapshot();
+        shell.takeSnapshot();
         shell.manualThread.run();
         shell.files.run();
         CommandProcessingFixture restarted = new CommandProcessingFixture(disk);

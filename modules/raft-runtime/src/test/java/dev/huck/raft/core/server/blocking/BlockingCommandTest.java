@@ -185,7 +185,7 @@ class BlockingCommandTest extends QueueMachineTestBase {
     @Test
     void blockedCommandIsRestoredFromSnapshot() throws IOException {
         received(shell.connect().send("pop 0"));
-        shell.machines.takeSnapshot();
+        shell.takeSnapshot();
         shell.manualThread.run();
         shell.files.run();
         CommandProcessingFixture restored = new CommandProcessingFixture(shell.disk, QueueMachine::new);

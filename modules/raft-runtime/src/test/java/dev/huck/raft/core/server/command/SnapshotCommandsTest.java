@@ -25,7 +25,7 @@ final class SnapshotCommandsTest {
     }
 
     private void capture() {
-        shell.machines.takeSnapshot();
+        shell.takeSnapshot();
         shell.manualThread.run();
     }
 

@@ -21,7 +21,7 @@ final class StateMachineRebuilderTest {
         for (int i = 0; i < entries; i++) {
             shell.commit("inc");
         }
-        shell.machines.takeSnapshot();
+        shell.takeSnapshot();
         shell.manualThread.run();
         return shell;
     }

@@ -250,7 +250,7 @@ final class ForwardedWriteTrackerTest {
     @Test
     void writeOutcomeIsUnknownAfterSnapshotIsInstalled() throws IOException {
         shell.manualThread.run();
-        shell.machines.takeSnapshot();
+        shell.takeSnapshot();
         shell.manualThread.run();
         shell.files.run();
         shell.manualThread.run();

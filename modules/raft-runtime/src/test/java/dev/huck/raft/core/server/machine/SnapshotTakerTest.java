@@ -62,7 +62,7 @@ final class SnapshotTakerTest {
     }
 
     private static void capture(CommandProcessingFixture shell) {
-        shell.machines.takeSnapshot();
+        shell.takeSnapshot();
         shell.manualThread.run();
         shell.files.run();
     }
@@ -71,7 +71,7 @@ final class SnapshotTakerTest {
     void snapshotHoldsStateAtItsIndexWhileLaterCommandsRun() throws IOException {
         CommandProcessingFixture shell = new CommandProcessingFixture(disk);
         shell.commit("inc", "inc");
-        shell.machines.takeSnapshot();
+        shell.takeSnapshot();
         shell.commit("inc");
         shell.manualThread.run();
         shell.files.run();
@@ -85,7 +85,7 @@ final class SnapshotTakerTest {
     void blockingSnapshotIsWrittenBeforeTheNextCommand() throws IOException {
         CommandProcessingFixture shell = shell(m -> Snapshot.blocking(out -> out.writeLong(m.count)));
         shell.commit("inc");
-        shell.machines.takeSnapshot();
+        shell.takeSnapshot();
         shell.commit("inc");
         shell.manualThread.run();
         shell.files.run();
@@ -153,7 +153,7 @@ final class SnapshotTakerTest {
     void captureIsNotSavedIfMachineFailsMeanwhile() throws IOException {
         CommandProcessingFixture shell = new CommandProcessingFixture(disk);
         shell.commit("inc");
-        shell.machines.takeSnapshot();
+        shell.takeSnapshot();
         shell.manualThread.run();
         shell.commit("error"); // This command takes the state machine out of service.
         shell.manualThread.run();

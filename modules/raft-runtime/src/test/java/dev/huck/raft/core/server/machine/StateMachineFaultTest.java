@@ -183,7 +183,7 @@ final class StateMachineFaultTest {
     @Test
     void machineIsRebuiltFromItsLastSnapshot() {
         shell.commit("inc", "inc");
-        shell.machines.takeSnapshot();
+        shell.takeSnapshot();
         shell.manualThread.run();
         shell.files.run();
         shell.commit("error");

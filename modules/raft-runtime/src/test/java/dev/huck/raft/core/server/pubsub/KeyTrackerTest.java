@@ -81,7 +81,7 @@ class KeyTrackerTest {
         MemoryDisk disk = new MemoryDisk();
         CommandProcessingFixture leader = new CommandProcessingFixture(disk, ReportingCounterMachine::new);
         leader.commit("inc a");
-        leader.machines.takeSnapshot();
+        leader.takeSnapshot();
         leader.manualThread.run();
         leader.files.run();
         CommandProcessingFixture follower = new CommandProcessingFixture(disk, ReportingCounterMachine::new);

@@ -135,7 +135,7 @@ class SubscriberCountReporterTest {
     @Test
     void countsOfOtherMembersSurviveASnapshot() throws IOException {
         node.commit("raft subscribers set 2 0 7 subscribe news 2 psubscribe n* 3");
-        node.machines.takeSnapshot();
+        node.takeSnapshot();
         node.manualThread.run();
         node.files.run();
         node = new CommandProcessingFixture(node.disk);
