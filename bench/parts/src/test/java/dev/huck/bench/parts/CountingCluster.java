@@ -46,7 +46,7 @@ final class CountingCluster implements AutoCloseable {
     private final com.sun.management.ThreadMXBean allocations =
             (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
     private final CountingEnvironment[] environments = new CountingEnvironment[NODES];
-    private final List<Node> nodes = new ArrayList<>();
+    private final List<RaftNode> nodes = new ArrayList<>();
     private final Semaphore arrived = new Semaphore(0);
     private final Semaphore resumed = new Semaphore(0);
     private final Runnable arrive = arrived::release;
@@ -234,8 +234,10 @@ final class CountingCluster implements AutoCloseable {
         return sum;
     }
 
+    /** Kills the nodes, because a graceful stop of the last ones would wait for an election timeout. */
     @Override
     public void close() {
+        nodes.forEach(RaftNode::kill);
         nodes.forEach(Node::close);
     }
 }
