@@ -74,7 +74,8 @@ class ShardedWriteCostTest {
         // On a real node the groups share their users. Here any check in the shard refuses the command, and so is seen.
         shard = start("-@all");
         otherShard = start("-@all");
-        Map<Integer, GroupEndpoint> replicas = Map.of(shardOf("mine"), open(shard), shardOf("theirs"), open(otherShard));
+        Map<Integer, GroupEndpoint> replicas =
+                Map.of(shardOf("mine"), open(shard), shardOf("theirs"), open(otherShard));
         TwoShards node = new TwoShards(replicas, new CoarseTimer((delay, task) -> timers.add(task)));
         session = new ClientSession(connection, counting(home.context, node), home.machines);
         assertNull(session.login("app", "letmein".getBytes(StandardCharsets.UTF_8)));
