@@ -63,8 +63,14 @@ final class LogReplicator {
         known = configuration;
         knownCommitted = committed;
         if (committed) {
-            peers.removeIf(peer -> configuration.member(peer.peer) == null);
+            for (PeerProgress peer : peers) {
+                if (configuration.member(peer.peer) == null && !peer.isRemoved) {
+                    peer.isRemoved = true;
+                    peer.removedAt = raft.now;
+                }
+            }
         }
+        dropRemovedPeers();
         for (Member member : configuration.members()) {
             if (member.storeId() != raft.self && progressOf(member.storeId()) == null) {
                 PeerProgress added =
@@ -75,6 +81,20 @@ final class LogReplicator {
             }
         }
         peers.sort(Comparator.comparingLong(peer -> peer.peer));
+    }
+
+    /** A removed member briefly stays a peer while it must learn that the writes of its clients are committed. */
+    private void dropRemovedPeers() {
+        for (int i = peers.size() - 1; i >= 0; i--) {
+            PeerProgress peer = peers.get(i);
+            if (peer.isRemoved
+                    && (peer.announced >= peer.awaited
+                            || peer.mode != ReplicationMode.REPLICATE
+                            || raft.now - peer.removedAt > raft.settings().electionMinNanos()
+                            || raft.configuration().member(peer.peer) != null)) {
+                peers.remove(i);
+            }
+        }
     }
 
     @Nullable
@@ -314,6 +334,7 @@ final class LogReplicator {
     /** Sends as many entries to each peer as its flow-control window allows. */
     void flush() {
         followConfiguration();
+        dropRemovedPeers();
         for (PeerProgress peer : peers) {
             flush(peer);
             if (peer.mode == ReplicationMode.REPLICATE

@@ -55,6 +55,10 @@ final class PeerProgress {
     long announced;
     /** The last entry with commands of the peer's own clients, which the peer answers when it learns of the commit. */
     long awaited;
+    /** Whether the peer's removal from the cluster is committed, and since when. */
+    boolean isRemoved;
+
+    long removedAt;
     /** The peer's recovery nonce, which is not zero while the peer is recovering. */
     long nonce;
 

@@ -4,6 +4,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.core.engine.EngineTraits;
 import dev.huck.raft.core.engine.ReplicationState;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
+import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.entry.CommandOrigin;
@@ -136,6 +137,12 @@ public final class ForwardingServer {
             this.origin = new CommandOrigin(link.peer, item.detail());
         }
 
+        private ForwardingMessage.CommandBatch forProxy() {
+            ForwardedCommand write =
+                    new ForwardedCommand(item.connection(), ForwardedCommand.WRITE, item.detail(), 0, item.command());
+            return new ForwardingMessage.CommandBatch(link.peer, 0, link.id, sequence, List.of(write));
+        }
+
         /** Sends the follower an error for this write. */
         public void fail(String error) {
             link.answer(List.of(new ForwardedReply(sequence, 0, ReplyCodec.encoded(error))));
@@ -212,6 +219,27 @@ public final class ForwardingServer {
         }
         link.taken += commands.items().size();
         submit(link, commands);
+    }
+
+    /**
+     * Passes the writes of followers that are no members any more to their proxies, because such a follower receives no further entries.
+     * Returns the other requests.
+     */
+    public List<ClientRequest> divertWritesOfRemovedMembers(List<ClientRequest> requests) {
+        Configuration configuration = state.get().configuration();
+        if (links.isEmpty() || links.keySet().stream().noneMatch(configuration::lacks)) {
+            return requests;
+        }
+        List<ClientRequest> rest = new ArrayList<>();
+        for (ClientRequest request : requests) {
+            if (request instanceof AppendedWrite write && configuration.lacks(write.link.peer)) {
+                CoverageMark.WRITE_OF_REMOVED_FOLLOWER.reach();
+                submit(write.link, write.forProxy());
+            } else {
+                rest.add(request);
+            }
+        }
+        return rest;
     }
 
     private void submit(FollowerLink link, ForwardingMessage.CommandBatch commands) {

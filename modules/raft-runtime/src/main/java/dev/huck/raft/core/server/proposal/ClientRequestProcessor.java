@@ -10,6 +10,7 @@ import dev.huck.raft.core.engine.ReplicationState;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.engine.RequestContext;
 import dev.huck.raft.core.model.cluster.ConsensusLimits;
+import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.entry.SyncedEntries;
@@ -157,9 +158,16 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
         queue.setAnswersForwardedWrites(!state.isLeader()
                 && lag.update(state, appliedIndex, now)
                 && isInService
-                && state.configuration().protocol() >= ForwardedCommand.APPEND_PROTOCOL);
+                && state.configuration().protocol() >= ForwardedCommand.APPEND_PROTOCOL
+                && staysMember(state.configuration().member(traits.self())));
         int maxWrites = groupCommit.commandsBeforeWakeup(writes.size(), fullEntryCommands(), now);
         queue.setLimits(maxWrites, state.isConfirmingReads() ? Integer.MAX_VALUE : 0);
+    }
+
+    private static boolean staysMember(@Nullable Member self) {
+        return self != null
+                && self.votingStatus() != Member.VotingStatus.LEAVING
+                && self.votingStatus() != Member.VotingStatus.OUTGOING;
     }
 
     /** Queues newly arrived requests as writes, reads or commands to forward. */
@@ -237,7 +245,7 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
         boolean mayPropose = state().acceptsProposals() && (!isLeader || (forwarder.isEmpty() && !awaitsClock(now)));
         boolean isDue = !writes.isEmpty() && !(mayPropose && waitsForMore(writes.size(), now));
         if (isDue) {
-            writes = returnOutOfOrder(failWrongTerm(writes));
+            writes = forwardingServer.divertWritesOfRemovedMembers(returnOutOfOrder(failWrongTerm(writes)));
         }
         reads = returnOutOfOrder(failWrongTerm(reads));
         if (isDue && mayPropose) {

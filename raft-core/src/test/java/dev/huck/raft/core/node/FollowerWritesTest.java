@@ -1,0 +1,96 @@
+package dev.huck.raft.core.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.raft.api.Options;
+import dev.huck.raft.api.Result;
+import dev.huck.raft.core.model.message.ForwardingMessage;
+import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.raft.core.replica.wire.PeerEnvelope;
+import dev.huck.raft.core.testing.ManualCluster.TestNode;
+import dev.huck.raft.core.testing.ManualCluster;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+
+/** Tests who answers the writes that a follower forwards. */
+final class FollowerWritesTest {
+    private final ManualCluster cluster = new ManualCluster();
+    private final List<TestNode> voters = cluster.startVoters(3, Options::builder);
+    private final TestNode leader = voters.get(0);
+
+    private CompletableFuture<Result> increment(TestNode node) {
+        return node.node.client().send("inc").toCompletableFuture();
+    }
+
+    private int leaderReplies() {
+        return leader.sent(ForwardingMessage.ReplyBatch.class).size();
+    }
+
+    private TestNode settled(TestNode follower) {
+        cluster.run(1_000);
+        cluster.await(increment(follower));
+        return follower;
+    }
+
+    private TestNode learner() {
+        TestNode learner =
+                cluster.start(4, Options.builder().join(ManualCluster.address(1)).learner(true));
+        return settled(learner);
+    }
+
+    private static boolean isAppendFor(TestNode node, PeerEnvelope envelope) {
+        return envelope.message() instanceof RaftMessage.Append append && append.to() == node.storeId();
+    }
+
+    @Test
+    void followerAnswersFromItsOwnStateWithoutAReplyOrATimer() {
+        TestNode follower = settled(voters.get(1));
+        int before = leaderReplies();
+        CompletableFuture<Result> reply = increment(follower);
+        cluster.run(0);
+        assertTrue(reply.isDone());
+        assertEquals(2, reply.join().asLong());
+        assertEquals(before, leaderReplies());
+    }
+
+    @Test
+    void leaderAnswersForAFollowerThatGetsHeartbeatsButNoEntries() {
+        TestNode follower = settled(voters.get(1));
+        cluster.loses = envelope -> isAppendFor(follower, envelope)
+                && !((RaftMessage.Append) envelope.message()).entries().isEmpty();
+        cluster.await(increment(leader));
+        cluster.run(1_000);
+        CompletableFuture<Result> reply = increment(follower);
+        cluster.run(0);
+        assertTrue(reply.isDone());
+        assertEquals(3, reply.join().asLong());
+    }
+
+    @Test
+    void leaderAnswersForAFollowerThatHasNotLearnedOfItsRemoval() {
+        TestNode learner = learner();
+        cluster.loses = envelope -> isAppendFor(learner, envelope);
+        cluster.await(leader.node.removeMember(learner.node.address()));
+        CompletableFuture<Result> reply = increment(learner);
+        cluster.run(0);
+        assertTrue(reply.isDone());
+        assertEquals(2, reply.join().asLong());
+    }
+
+    @Test
+    void removedFollowerStillLearnsThatItsEarlierWriteIsCommitted() {
+        TestNode learner = learner();
+        cluster.loses = envelope ->
+                envelope.message() instanceof RaftMessage.AppendReply reply && reply.from() == learner.storeId();
+        CompletableFuture<Result> reply = increment(learner);
+        cluster.run(0);
+        CompletionStage<Void> removal = leader.node.removeMember(learner.node.address());
+        cluster.run(0);
+        cluster.loses = envelope -> false;
+        assertTrue(removal.toCompletableFuture().isDone());
+        assertEquals(2, cluster.await(reply).asLong());
+    }
+}
