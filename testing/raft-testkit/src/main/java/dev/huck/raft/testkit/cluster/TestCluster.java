@@ -496,9 +496,13 @@ public final class TestCluster
         Map<String, Integer> versions = new LinkedHashMap<>();
         for (GroupInfo group : nodes.get(leader()).groups().list()) {
             if (group.kind().equals(kind)) {
-                versions.put(
-                        group.name(),
-                        replicas(group.name()).get(0).status().configuration().machine());
+                // A node that has just restarted lists a group before it has opened its replica.
+                await("a replica of the group '" + group.name() + "'", () -> {
+                    List<Node> open = replicas(group.name());
+                    open.forEach(replica -> versions.putIfAbsent(
+                            group.name(), replica.status().configuration().machine()));
+                    return !open.isEmpty();
+                });
             }
         }
         Set<Object> checked = new HashSet<>();

@@ -1,5 +1,2 @@
-/**
- * Tracks the writes that this node has forwarded to the leader, and determines their outcome from the log if the leader
- * is lost.
- */
+/** Sends a follower's commands to the leader at most once, and determines the outcome of its writes from the log. */
 package dev.huck.raft.core.server.forwarding;
