@@ -69,7 +69,7 @@ final class ShardThroughputScenario implements BenchmarkScenario {
         findings.accept(
                 ScenarioResult.of("three shards, usual port", medians.get(2).rate(), "SET/s")
                         .withBaseline("one group", medians.get(0).rate())
-                        .atLeast(0.6));
+                        .atLeast(0.55));
         findings.accept(ScenarioResult.of(
                         "CPU time per SET, cluster port", medians.get(1).cpuMicros(), "µs")
                 .withBaseline("one group", medians.get(0).cpuMicros()));

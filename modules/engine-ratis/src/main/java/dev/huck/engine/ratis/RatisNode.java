@@ -164,7 +164,9 @@ final class RatisNode extends AbstractNode {
                 machine.program().versions(),
                 host()::versionsToOffer,
                 () -> resources
-                        .versionsOfFounder(parent == null ? null : parent.setup(), machine.program().versions())
+                        .versionsOfFounder(
+                                parent == null ? null : parent.setup(),
+                                machine.program().versions())
                         .machineMax(),
                 newest == null ? Configuration.EMPTY : newest.configuration());
         RatisSnapshotStorage links = new RatisSnapshotStorage(snapshots, options.directory());

@@ -335,7 +335,8 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
         ClusterInvitationHandler founder = wired.founder();
         return founder == null
                 ? "ERR that node belongs to a cluster with groups, and keeps its data"
-                : founder.invited(invitation, wired.ratis().isLeaderReady(), wired.ratis().memberCount());
+                : founder.invited(
+                        invitation, wired.ratis().isLeaderReady(), wired.ratis().memberCount());
     }
 
     /** Proposes a no-op entry, unless another proposal is in flight. Thread-safe. */

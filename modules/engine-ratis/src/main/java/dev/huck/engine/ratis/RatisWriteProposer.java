@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RatisWriteProposer {
     private static final long RETRY_NANOS = 20_000_000L;
-    
+
     private final NodeEnvironment environment;
     private final EventThread thread;
     private final Consumer<Runnable> eventLoop;

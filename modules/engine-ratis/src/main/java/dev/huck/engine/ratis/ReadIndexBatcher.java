@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  */
 final class ReadIndexBatcher {
     private static final long RETRY_NANOS = 20_000_000L;
-    
+
     private final NodeEnvironment environment;
     private final EventThread thread;
     private final Consumer<Runnable> eventLoop;

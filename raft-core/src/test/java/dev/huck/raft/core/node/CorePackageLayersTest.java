@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
+import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.engine.ReplicatedMachine;
+import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.testing.EngineSources;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,7 +35,7 @@ class CorePackageLayersTest {
     private static final Map<String, Set<String>> ALLOWED = Map.ofEntries(
             allow("model", ""),
             allow("platform", "model"),
-            allow("engine", "model"),
+            allow("engine", "model platform"),
             allow("server", "model platform engine"),
             allow("backup", "model platform engine server"),
             allow("group", "model platform engine server backup"),
@@ -48,10 +52,11 @@ class CorePackageLayersTest {
             platform.logging platform.env platform.storage platform.memory platform.jvm
             consensus consensus.invariant
             engine engine.reply
+            server.request server.proxy
             server.acl server.catalog server.session server.program server.machine server.divergence server.queue server.pubsub
-            server.blocking server.forwarding server.apply server.connection server.command
+            server.blocking server.forwarding server.proposal server.apply server.connection server.command
             replica.recovery replica.wire replica.peer replica.bootstrap replica.monitor replica.membership
-            replica.proposal replica.blocking replica.forwarding replica.loop
+            replica.loop
             backup offline
             group.env group.connection group.relay group.routing group.placement group.memory group.shard group.health group
             runtime node"""
@@ -111,7 +116,7 @@ class CorePackageLayersTest {
                         .toList());
     }
 
-    /** The message of the divergence check shares its package with Raft's messages. */
+    /** The messages between servers share their package with Raft's messages. */
     @Test
     void serverUsesNoRaftMessage() {
         Set<String> messages = new TreeSet<>();
@@ -121,7 +126,23 @@ class CorePackageLayersTest {
                 messages.add(each.to());
             }
         }
-        assertEquals(Set.of("model.message.DigestMessage"), messages);
+        assertEquals(
+                Set.of("model.message.DigestMessage", "model.message.ForwardingMessage", "model.message.PeerMessage"),
+                messages);
+    }
+
+    @Test
+    void seamHasAtMostFortyFiveMethodsAndNoneNamesAClient() {
+        List<String> methods = Stream.of(Replicator.class, ReplicatedMachine.class, ClusterAdmin.class)
+                .flatMap(type -> Stream.of(type.getMethods()))
+                .map(Object::toString)
+                .toList();
+        assertTrue(methods.size() <= 45, methods.size() + " methods");
+        assertEquals(
+                List.of(),
+                methods.stream()
+                        .filter(method -> method.matches(".*(Client|Connection|Blocked).*"))
+                        .toList());
     }
 
     private static Map.Entry<String, Set<String>> allow(String user, String used) {

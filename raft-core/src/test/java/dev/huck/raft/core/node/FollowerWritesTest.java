@@ -8,8 +8,8 @@ import dev.huck.raft.api.Result;
 import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.replica.wire.PeerEnvelope;
-import dev.huck.raft.core.testing.ManualCluster.TestNode;
 import dev.huck.raft.core.testing.ManualCluster;
+import dev.huck.raft.core.testing.ManualCluster.TestNode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -36,8 +36,8 @@ final class FollowerWritesTest {
     }
 
     private TestNode learner() {
-        TestNode learner =
-                cluster.start(4, Options.builder().join(ManualCluster.address(1)).learner(true));
+        TestNode learner = cluster.start(
+                4, Options.builder().join(ManualCluster.address(1)).learner(true));
         return settled(learner);
     }
 

@@ -48,5 +48,4 @@ public record ReplicationState(
     public Configuration.Settings settings() {
         return configuration.settings();
     }
-
 }

@@ -34,7 +34,8 @@ public record ReplicaSetup(
      */
     public record KnownGroup(long id, long clusterId, long term) {
         static KnownGroup of(GroupRecord record) {
-            return new KnownGroup(record.id(), record.clusterId(), record.leader().term());
+            return new KnownGroup(
+                    record.id(), record.clusterId(), record.leader().term());
         }
     }
 }

@@ -209,11 +209,13 @@ public final class CommandProcessingFixture {
 
     /** Returns the server's side of the event loop, on top of the fake engine. The queue receives no client's requests by itself. */
     public ClientRequestProcessor newProcessor(Options options, RequestQueue queue) {
-        return new ClientRequestProcessor(ProcessResources.of(environment, options, null), loop, traits, queue, machines);
+        return new ClientRequestProcessor(
+                ProcessResources.of(environment, options, null), loop, traits, queue, machines);
     }
 
     public ReplicatedServer newServer() {
-        ProcessResources host = ProcessResources.of(environment, Options.builder().build(), null);
+        ProcessResources host =
+                ProcessResources.of(environment, Options.builder().build(), null);
         return new ReplicatedServer(host, loop, traits, newQueue(), machines);
     }
 

@@ -169,11 +169,7 @@ public final class FakeReplicator implements Replicator, Proposer, ClusterAdmin 
         List<Member> members = new ArrayList<>();
         for (long store : stores) {
             members.add(new Member(
-                    store,
-                    "n" + store,
-                    "host:" + store,
-                    Member.VotingStatus.VOTER,
-                    Member.SupportedVersions.CURRENT));
+                    store, "n" + store, "host:" + store, Member.VotingStatus.VOTER, Member.SupportedVersions.CURRENT));
         }
         configuration = new Configuration(0, members, Configuration.Settings.DEFAULT);
     }

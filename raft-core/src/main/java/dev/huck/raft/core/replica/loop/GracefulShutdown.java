@@ -119,7 +119,8 @@ final class GracefulShutdown {
     private void drain(long deadline, Runnable then) {
         // This node may have been elected again meanwhile. Commands may also be waiting for a leader on other threads.
         boolean idle = !transferIfLeader()
-                && machine.activity().isIdle() && !clients.hasUnansweredCommands()
+                && machine.activity().isIdle()
+                && !clients.hasUnansweredCommands()
                 && !hasUnappliedEntries();
         if (idle || environment.nanoTime() - deadline > 0) {
             logBase = OptionalLong.of(raft.base().index());

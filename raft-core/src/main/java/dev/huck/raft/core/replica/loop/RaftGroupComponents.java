@@ -13,8 +13,8 @@ import dev.huck.raft.core.engine.ReplicatedMachineFactory;
 import dev.huck.raft.core.model.cluster.Configuration.Settings;
 import dev.huck.raft.core.model.cluster.ConfigurationChange;
 import dev.huck.raft.core.model.cluster.ConsensusLimits;
-import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
 import dev.huck.raft.core.model.cluster.ProgramSummary;
 import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.env.BatchingQueue;
@@ -186,8 +186,7 @@ final class RaftGroupComponents {
                 options.learner() ? Member.VotingStatus.LEARNER : Member.VotingStatus.JOINING,
                 versions);
         // A replica's node has been compared already.
-        ProgramSummary program =
-                replica == null ? ProgramSummary.of(options, own.commands()) : ProgramSummary.UNKNOWN;
+        ProgramSummary program = replica == null ? ProgramSummary.of(options, own.commands()) : ProgramSummary.UNKNOWN;
         this.membershipRequests = new MembershipRequestHandler(
                 peers,
                 self,

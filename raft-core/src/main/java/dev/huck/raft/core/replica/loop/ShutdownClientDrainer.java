@@ -8,7 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Redirects and drains the client connections of a node that is shutting down. */
-record ShutdownClientDrainer(Transport transport, PeerMessenger peers, ClientMemoryBudget budget, PendingRequests pending)
+record ShutdownClientDrainer(
+        Transport transport, PeerMessenger peers, ClientMemoryBudget budget, PendingRequests pending)
         implements GracefulShutdown.ClientConnections {
     /** How long clients are given to leave a node that has lost leadership or is stopping. */
     static final Duration MOVE_TIMEOUT = Duration.ofSeconds(2);

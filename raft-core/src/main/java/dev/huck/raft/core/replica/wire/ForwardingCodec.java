@@ -1,6 +1,7 @@
 package dev.huck.raft.core.replica.wire;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.model.message.ForwardingMessage.ClientDisconnected;
 import dev.huck.raft.core.model.message.ForwardingMessage.CommandBatch;
 import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedCommand;
@@ -10,7 +11,6 @@ import dev.huck.raft.core.model.message.ForwardingMessage.LinkOpened;
 import dev.huck.raft.core.model.message.ForwardingMessage.OpenLink;
 import dev.huck.raft.core.model.message.ForwardingMessage.OutstandingCommands;
 import dev.huck.raft.core.model.message.ForwardingMessage.ReplyBatch;
-import dev.huck.raft.core.model.message.ForwardingMessage;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -14,8 +14,8 @@ import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
-import dev.huck.raft.core.testing.ManualCluster.TestNode;
 import dev.huck.raft.core.testing.ManualCluster;
+import dev.huck.raft.core.testing.ManualCluster.TestNode;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -70,7 +70,8 @@ final class ClientRedirectTest {
         Transport transport = stopping.openTransport();
         PeerMessenger peers = new PeerMessenger(
                 1, new DataDirectoryIncarnation(1, 1), transport.address(), transport, 1, new NodeMetrics());
-        ShutdownClientDrainer drainer = new ShutdownClientDrainer(transport, peers, new ClientMemoryBudget(1 << 20), new PendingRequests(lost -> {}));
+        ShutdownClientDrainer drainer = new ShutdownClientDrainer(
+                transport, peers, new ClientMemoryBudget(1 << 20), new PendingRequests(lost -> {}));
         assertTrue(drainer.move(2).toCompletableFuture().isDone());
         assertEquals(List.of(), stopping.clientRedirects);
     }

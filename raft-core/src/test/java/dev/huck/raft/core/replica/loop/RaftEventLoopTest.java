@@ -14,8 +14,8 @@ import dev.huck.raft.core.model.message.MemberStatusMessage.StatusReply;
 import dev.huck.raft.core.model.message.MemberStatusMessage.StatusRequest;
 import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.node.RaftNode;
-import dev.huck.raft.core.testing.ManualCluster.TestNode;
 import dev.huck.raft.core.testing.ManualCluster;
+import dev.huck.raft.core.testing.ManualCluster.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,7 +37,8 @@ final class RaftEventLoopTest {
         assertEquals(
                 leader.status().term(),
                 leader.asReplica().context().proposer().state().leaderTerm());
-        assertEquals(0, nodes.get(1).node.asReplica().context().proposer().state().leaderTerm());
+        assertEquals(
+                0, nodes.get(1).node.asReplica().context().proposer().state().leaderTerm());
     }
 
     @Test

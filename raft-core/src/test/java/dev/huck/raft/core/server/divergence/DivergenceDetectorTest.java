@@ -75,7 +75,11 @@ class DivergenceDetectorTest {
             peers.setConfiguration(configuration);
             state.configured(configuration);
             agreement = new DivergenceDetector(
-                    new PeerDigestChannel(peers), new BatchExecutor(machineThread, machineThread::execute), state, () -> wall, findings::add);
+                    new PeerDigestChannel(peers),
+                    new BatchExecutor(machineThread, machineThread::execute),
+                    state,
+                    () -> wall,
+                    findings::add);
             agreement.start();
         }
 

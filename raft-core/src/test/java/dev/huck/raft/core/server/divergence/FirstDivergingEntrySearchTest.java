@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.engine.StateDivergence;
 import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.Member.VotingStatus;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.cluster.Member.VotingStatus;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.model.message.DigestMessage;
 import dev.huck.raft.core.model.message.DigestMessage.DigestReply;
 import dev.huck.raft.core.model.message.DigestMessage.DigestReport;
 import dev.huck.raft.core.model.message.DigestMessage.DigestRequest;
-import dev.huck.raft.core.model.message.DigestMessage;
 import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
@@ -68,7 +68,11 @@ class FirstDivergingEntrySearchTest {
                 new NodeMetrics());
         members(3, 0);
         agreement = new DivergenceDetector(
-                new PeerDigestChannel(peers), new BatchExecutor(machineThread, machineThread::execute), state, () -> 0, findings::add);
+                new PeerDigestChannel(peers),
+                new BatchExecutor(machineThread, machineThread::execute),
+                state,
+                () -> 0,
+                findings::add);
         agreement.start();
     }
 

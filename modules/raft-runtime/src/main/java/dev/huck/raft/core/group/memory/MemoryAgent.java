@@ -1,9 +1,9 @@
 package dev.huck.raft.core.group.memory;
 
 import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.MemorySharing;
 import dev.huck.raft.api.MemorySharing.Grant;
 import dev.huck.raft.api.MemorySharing.Usage;
-import dev.huck.raft.api.MemorySharing;
 import dev.huck.raft.core.group.placement.DirectoryClient;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.jvm.HeapMonitor;

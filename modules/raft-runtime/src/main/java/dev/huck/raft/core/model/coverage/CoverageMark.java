@@ -112,7 +112,8 @@ public enum CoverageMark {
     // ---- forwarding
 
     COMMIT_ANNOUNCED_TO_ORIGIN("the leader tells a follower at once that the writes of its clients are committed"),
-    WRITE_OF_REMOVED_FOLLOWER("a follower has forwarded a write that it will not apply, because it was removed meanwhile"),
+    WRITE_OF_REMOVED_FOLLOWER(
+            "a follower has forwarded a write that it will not apply, because it was removed meanwhile"),
     FORWARDED_BATCH_OUT_OF_ORDER("the leader closes a link on which commands are missing"),
     FORWARDING_LINK_UNKNOWN("the leader does not know the link on which a follower has sent commands"),
     FORWARDING_TIMES_OUT("a follower gives up a link on which a command is overdue"),

@@ -7,8 +7,7 @@ import dev.huck.raft.core.server.request.Proposer;
 import java.util.concurrent.CompletionStage;
 
 /** Gives the {@link StateComparer} access to the group's log. */
-record ComparisonLog(Proposer proposer, ReadBarrier barrier, ConnectedClients clients)
-        implements StateComparer.Log {
+record ComparisonLog(Proposer proposer, ReadBarrier barrier, ConnectedClients clients) implements StateComparer.Log {
     @Override
     public boolean isLeader() {
         return proposer.state().isLeader();

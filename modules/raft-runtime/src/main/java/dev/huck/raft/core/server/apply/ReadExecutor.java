@@ -230,7 +230,8 @@ final class ReadExecutor {
         if (read.maxStale < 0 || read.consistency() != Consistency.LOW) {
             return false;
         }
-        isOverdue(read, proposer.state().settings().electionMinNanos()); // Called to record the time of the first check.
+        isOverdue(
+                read, proposer.state().settings().electionMinNanos()); // Called to record the time of the first check.
         long since = read.laggingSince - read.maxStale;
         if (staleness.isFreshAsOf(since)) {
             return false;

@@ -20,8 +20,8 @@ import dev.huck.raft.core.server.forwarding.ForwardedWriteTracker;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.machine.ReplicatedTimeTickScheduler;
 import dev.huck.raft.core.server.machine.ShardingHooks;
-import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationState;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationState;
 import dev.huck.raft.core.server.queue.QueuedLocalCommand;
 import dev.huck.raft.core.server.queue.QueuedRead;
 import dev.huck.raft.core.server.queue.QueuedWrite;
@@ -85,7 +85,7 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
         this.state = state;
         this.proposer = proposer;
         this.inbox = inbox;
-        
+
         this.redirect = options.redirect();
         this.followerReads = options.followerReads();
         this.leaderWaitNanos = options.leaderPatience().toNanos();

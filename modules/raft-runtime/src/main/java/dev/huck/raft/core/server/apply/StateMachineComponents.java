@@ -105,12 +105,13 @@ final class StateMachineComponents {
 
         pending = new ConnectionsAwaitingProcessing(inbox);
         CommandLatencyRecorder times = new CommandLatencyRecorder(metrics, shared.counters().slowLog, state, env);
-        dispatcher = new ReplicationRequestDispatcher(
-                shared.host(), pending, tickScheduler, state, proposer, inbox, self);
+        dispatcher =
+                new ReplicationRequestDispatcher(shared.host(), pending, tickScheduler, state, proposer, inbox, self);
         long trackingBytes = env.memoryBudget(options.memoryBudgetBytes()) / 2;
         keyTracker = new KeyTracker(state, this::push, shared.counters()::trackingLimit, () -> shared.counters()
                 .shareOf(trackingBytes));
-        ReadExecutor reads = new ReadExecutor(shared.host(), pending, state, proposer, times, tickScheduler, keyTracker);
+        ReadExecutor reads =
+                new ReadExecutor(shared.host(), pending, state, proposer, times, tickScheduler, keyTracker);
         cacheWatchdog = new StaleCacheWatchdog(keyTracker, state, reads.staleness(), proposer, env::nanoTime, inbox);
         readBarrier = new ReadBarrier(env, thread, reads.staleness(), proposer, timeout);
         replyScheduler = new ReplyScheduler(
@@ -118,7 +119,13 @@ final class StateMachineComponents {
 
         SubscriptionRegistry subscriptions = pubSub.subscriptions();
         subscriberReporter = new SubscriberCountReporter(
-                self, env.wallNanos(), state, subscriptions, inbox, clients, shared.engine().cluster());
+                self,
+                env.wallNanos(),
+                state,
+                subscriptions,
+                inbox,
+                clients,
+                shared.engine().cluster());
         CommittedCommandRunner commands = new CommittedCommandRunner(
                 state,
                 executor,
@@ -149,7 +156,8 @@ final class StateMachineComponents {
                 checksums,
                 rebuilder,
                 new ComparisonLog(proposer, readBarrier, clients));
-        failedSteps = new FailedStepResolver(shared.engine().traits(), state, executor.policies(), rebuilder, replicator, clients, inbox);
+        failedSteps = new FailedStepResolver(
+                shared.engine().traits(), state, executor.policies(), rebuilder, replicator, clients, inbox);
         awaitingReplay = new WritesAwaitingReplay(dispatcher, inbox, timeout);
         entries = new EntryApplier(
                 state,
@@ -166,9 +174,15 @@ final class StateMachineComponents {
                 awaitingReplay,
                 metrics,
                 listener);
-        health = new StateMachineHealth(env, thread, state, shared.engine().traits().eventLoop().thread(), rebuilder, entries.stuckCommandDetector());
-        divergenceDetector =
-                new DivergenceDetector(shared.engine().digestChannel(), inbox, state, env::wallNanos, rebuilder::onDivergence);
+        health = new StateMachineHealth(
+                env,
+                thread,
+                state,
+                shared.engine().traits().eventLoop().thread(),
+                rebuilder,
+                entries.stuckCommandDetector());
+        divergenceDetector = new DivergenceDetector(
+                shared.engine().digestChannel(), inbox, state, env::wallNanos, rebuilder::onDivergence);
         divergenceDetector.onMatch(member -> {
             metrics.add("digests_matched", 1);
             divergence.onEqualResults(member);

@@ -111,7 +111,8 @@ final class WaitCommand {
 
         /** @param needed how many servers the client waits for; asking them for their offsets costs a log entry */
         long count(long needed) {
-            boolean isApplied = client.runner().appliedIndex() >= client.replies().reads.highestIndexShown();
+            boolean isApplied =
+                    client.runner().appliedIndex() >= client.replies().reads.highestIndexShown();
             ReplicationInfo stream = client.machine().replication();
             if (stream == null || !isApplied) {
                 return 0;

@@ -17,8 +17,8 @@ import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.raft.core.engine.ConnectionMemoryView;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.model.entry.SessionTag;
-import dev.huck.raft.core.platform.logging.AuditLog.Actor;
 import dev.huck.raft.core.platform.logging.AuditLog;
+import dev.huck.raft.core.platform.logging.AuditLog.Actor;
 import dev.huck.raft.core.server.acl.AclUser;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.acl.Latin1Strings;
@@ -229,8 +229,7 @@ public final class ClientSession
     @Override
     public void replyAfterQuery(Command command, Function<Peers, CompletionStage<Consumer<Reply>>> query) {
         channels.answer(
-                channel -> channel.answerLater(() -> query.apply(context.cluster()::askPeers), command),
-                settings());
+                channel -> channel.answerLater(() -> query.apply(context.cluster()::askPeers), command), settings());
     }
 
     @Override

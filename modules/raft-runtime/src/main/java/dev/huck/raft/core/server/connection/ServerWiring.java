@@ -81,14 +81,8 @@ public final class ServerWiring implements ConnectedClients {
                 env::wallNanos,
                 group);
         StateMachineRunner.Dependencies shared = new StateMachineRunner.Dependencies(
-                host,
-                engine,
-                snapshots,
-                counters,
-                users,
-                own,
-                pubSub,
-                command -> commands.lookUp(command).spec());
+                host, engine, snapshots, counters, users, own, pubSub, command -> commands.lookUp(command)
+                        .spec());
         this.runner = new StateMachineRunner(state, shared, this);
         state.observer().reportTo(counters, this::specOf, commands::mayBeAudited, this::monitorScript);
     }

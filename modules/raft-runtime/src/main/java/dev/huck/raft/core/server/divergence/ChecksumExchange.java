@@ -1,10 +1,10 @@
 package dev.huck.raft.core.server.divergence;
 
 import dev.huck.raft.api.StateChecksum;
-import dev.huck.raft.core.model.message.DigestMessage.ChecksumReply.Progress;
-import dev.huck.raft.core.model.message.DigestMessage.ChecksumReply;
-import dev.huck.raft.core.model.message.DigestMessage.ChecksumRequest;
 import dev.huck.raft.core.model.message.DigestMessage;
+import dev.huck.raft.core.model.message.DigestMessage.ChecksumReply;
+import dev.huck.raft.core.model.message.DigestMessage.ChecksumReply.Progress;
+import dev.huck.raft.core.model.message.DigestMessage.ChecksumRequest;
 import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.server.machine.ChecksumComputer;
 import dev.huck.raft.core.server.machine.ReplicatedState;

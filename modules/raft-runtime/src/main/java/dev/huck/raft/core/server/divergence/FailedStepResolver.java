@@ -9,11 +9,11 @@ import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.server.machine.ApplyStep;
-import dev.huck.raft.core.server.machine.ApplyStepPolicies.Policy;
 import dev.huck.raft.core.server.machine.ApplyStepPolicies;
+import dev.huck.raft.core.server.machine.ApplyStepPolicies.Policy;
 import dev.huck.raft.core.server.machine.CommandPosition;
-import dev.huck.raft.core.server.machine.FailedStepCommand.Kind;
 import dev.huck.raft.core.server.machine.FailedStepCommand;
+import dev.huck.raft.core.server.machine.FailedStepCommand.Kind;
 import dev.huck.raft.core.server.machine.InternalClient;
 import dev.huck.raft.core.server.machine.InternalClients;
 import dev.huck.raft.core.server.machine.ReplicatedState;
@@ -301,8 +301,8 @@ public final class FailedStepResolver {
         } else if (mayDrop(awaited)) {
             send(Kind.DROP, awaited.step, awaited.lastReadIndex);
         } else if (!awaited.isReported) {
-            boolean isFirstExecution =
-                    awaited.step.equals(firstUncompleted) && awaited.step.index() > replicator.state().lastPossiblyLostIndex();
+            boolean isFirstExecution = awaited.step.equals(firstUncompleted)
+                    && awaited.step.index() > replicator.state().lastPossiblyLostIndex();
             send(isFirstExecution ? Kind.FAILED : Kind.REPLAY_FAILED, awaited.step, self);
         }
     }

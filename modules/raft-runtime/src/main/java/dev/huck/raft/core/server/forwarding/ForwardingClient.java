@@ -8,9 +8,9 @@ import dev.huck.raft.core.engine.reply.ReplyCodec;
 import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.entry.CommandOrigin;
+import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedCommand;
 import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedReply;
-import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.server.request.ClientRequest;
@@ -468,8 +468,7 @@ public final class ForwardingClient {
         blocked.remove(sequence);
         sent.remove(sequence);
         ended(command.request.connection(), sequence);
-        send.accept(
-                new ForwardingMessage.ClientDisconnected(self, leader, link, command.request.connection()));
+        send.accept(new ForwardingMessage.ClientDisconnected(self, leader, link, command.request.connection()));
         listener.fail(List.of(command.request), ReplicationErrors.UNKNOWN);
     }
 

@@ -8,9 +8,9 @@ import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.entry.CommandOrigin;
+import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedCommand;
 import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedReply;
-import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.server.proxy.ProxyClients;
@@ -55,8 +55,8 @@ public final class ForwardingServer {
         final long nonce;
         final long term = state.get().term();
         final boolean marksFailures = state.get().configuration().protocol() >= 3;
-        final ProxyClients proxies =
-                new ProxyClients(this, environment, traits.eventLoop(), task -> submitThread().execute(task));
+        final ProxyClients proxies = new ProxyClients(
+                this, environment, traits.eventLoop(), task -> submitThread().execute(task));
 
         /** The answers of the current event-loop iteration, and their bytes. */
         List<ForwardedReply> unsentAnswers = new ArrayList<>();
@@ -259,7 +259,8 @@ public final class ForwardingServer {
                 write.fail(refusal);
             }
         }
-        // A write must not overtake a proxy's command that its client has sent earlier, and that has got UNKNOWN meanwhile.
+        // A write must not overtake a proxy's command that its client has sent earlier, and that has got UNKNOWN
+        // meanwhile.
         if (!needsProxies && unsubmittedBatches.get() == 0) {
             append.accept(writes);
             return;

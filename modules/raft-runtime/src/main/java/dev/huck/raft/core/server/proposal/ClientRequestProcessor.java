@@ -14,16 +14,16 @@ import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.entry.SyncedEntries;
-import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedCommand;
 import dev.huck.raft.core.model.message.ForwardingMessage;
+import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedCommand;
 import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.env.ClusterClock;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.server.forwarding.ApplyLagTracker;
 import dev.huck.raft.core.server.forwarding.ForwardingClient;
-import dev.huck.raft.core.server.forwarding.ForwardingServer.AppendedWrite;
 import dev.huck.raft.core.server.forwarding.ForwardingServer;
+import dev.huck.raft.core.server.forwarding.ForwardingServer.AppendedWrite;
 import dev.huck.raft.core.server.request.ClientRequest;
 import dev.huck.raft.core.server.request.ReplicationErrors;
 import dev.huck.raft.core.server.request.RequestOutcomes;
@@ -390,7 +390,8 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
 
     /** Returns the origins of the writes; empty if no write has an origin, or if not all members can read origins. */
     private List<@Nullable CommandOrigin> origins(List<ClientRequest> next) {
-        if (!hasOrigins(next) || (traits.hasPeerMessages() && state().configuration().protocol() < 3)) {
+        if (!hasOrigins(next)
+                || (traits.hasPeerMessages() && state().configuration().protocol() < 3)) {
             return List.of();
         }
         List<@Nullable CommandOrigin> origins = new ArrayList<>(next.size());

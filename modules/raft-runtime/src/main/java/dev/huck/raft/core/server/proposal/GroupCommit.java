@@ -70,7 +70,8 @@ public final class GroupCommit {
      * times are accurate.
      */
     public void checkCommitted(int waiting, long now) {
-        while (!uncommitted.isEmpty() && (uncommitted.element().index <= state.get().commitIndex() || !isLeader())) {
+        while (!uncommitted.isEmpty()
+                && (uncommitted.element().index <= state.get().commitIndex() || !isLeader())) {
             recentLoad = Math.max(waiting + uncommittedCommands, recentLoad - recentLoad / LOAD_DECAY_DIVISOR);
             uncommittedCommands -= uncommitted.remove().commands;
         }

@@ -97,7 +97,8 @@ class ForwardedBlockingCommandTest extends QueueMachineTestBase {
     @Test
     void commandBlockedAtLostLeaderIsResentToNextLeader() {
         TestClient guest = blockedAtLeader();
-        QueuedClientCommand pop = Objects.requireNonNull(guest.session.home().replies().blockedAtLeader());
+        QueuedClientCommand pop =
+                Objects.requireNonNull(guest.session.home().replies().blockedAtLeader());
         long lost = shell.term;
         shell.beginTerm();
         shell.commit("push a");
@@ -113,7 +114,8 @@ class ForwardedBlockingCommandTest extends QueueMachineTestBase {
     @Test
     void commandCancelledByFormerLeaderIsResentToNextLeader() {
         TestClient guest = blockedAtLeader();
-        QueuedClientCommand pop = Objects.requireNonNull(guest.session.home().replies().blockedAtLeader());
+        QueuedClientCommand pop =
+                Objects.requireNonNull(guest.session.home().replies().blockedAtLeader());
         ReplyCodec released = new ReplyCodec();
         released.error(BlockedClients.RELEASED);
         shell.machines.relayReply(pop, 3, released.take().get(0));

@@ -12,13 +12,13 @@ import dev.huck.raft.api.internal.SharedBudget;
 import dev.huck.raft.core.engine.EngineTraits;
 import dev.huck.raft.core.engine.reply.ReplyCodec;
 import dev.huck.raft.core.model.entry.CommandOrigin;
+import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.model.message.ForwardingMessage.ClientDisconnected;
 import dev.huck.raft.core.model.message.ForwardingMessage.CommandBatch;
 import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedCommand;
 import dev.huck.raft.core.model.message.ForwardingMessage.LinkOpened;
 import dev.huck.raft.core.model.message.ForwardingMessage.OpenLink;
 import dev.huck.raft.core.model.message.ForwardingMessage.ReplyBatch;
-import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.server.request.ClientRequest;
 import dev.huck.raft.core.server.request.ForwardedClient;
@@ -162,7 +162,8 @@ final class ForwardingServerTest {
     private void append(long sequence, String... names) {
         List<ForwardedCommand> items = new ArrayList<>();
         for (String name : names) {
-            items.add(new ForwardedCommand(CONNECTION, ForwardedCommand.APPEND, 40 + items.size(), 0, Command.of(name)));
+            items.add(
+                    new ForwardedCommand(CONNECTION, ForwardedCommand.APPEND, 40 + items.size(), 0, Command.of(name)));
         }
         server.onCommands(new CommandBatch(FOLLOWER, 1, link, sequence, items));
     }

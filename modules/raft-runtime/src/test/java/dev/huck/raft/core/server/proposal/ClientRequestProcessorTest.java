@@ -9,8 +9,8 @@ import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.core.engine.RequestContext;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.server.request.ClientRequest;
-import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import dev.huck.raft.core.testing.CommandProcessingFixture;
+import dev.huck.raft.core.testing.CommandProcessingFixture.TestClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -92,7 +92,9 @@ final class ClientRequestProcessorTest {
         submit();
         assertEquals(
                 List.of("1", "2"),
- LogEntryCodec.commands(shell.loop.proposals.get(0).payload()).stream().map(add -> add.string(0)).toList());
+                LogEntryCodec.commands(shell.loop.proposals.get(0).payload()).stream()
+                        .map(add -> add.string(0))
+                        .toList());
     }
 
     @Test
