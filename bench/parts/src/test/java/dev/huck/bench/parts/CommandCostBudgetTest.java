@@ -72,13 +72,13 @@ class CommandCostBudgetTest {
             new Budget(Via.RESP, "SET", 64, 2_760, 3.4, 12, 7),
             new Budget(Via.RESP, "GET", 1, 19_400, 0, 3, 5),
             new Budget(Via.RESP, "GET", 64, 1_010, 0, 3, 5),
-            new Budget(Via.FOLLOWER, "SET", 1, 47_600, 3.4, 17, 8),
-            new Budget(Via.FOLLOWER, "SET", 64, 5_700, 3.4, 17, 8));
+            new Budget(Via.FOLLOWER, "SET", 1, 50_000, 3.4, 12, 9),
+            new Budget(Via.FOLLOWER, "SET", 64, 4_500, 3.4, 12, 9));
 
     private static final List<Budget> BUDGETS_WITH_SHARDS = List.of(
-            new Budget(Via.ONE_SHARD, "SET", 1, 67_000, 3.4, 17, 9),
-            new Budget(Via.ONE_SHARD, "SET", 64, 6_650, 3.4, 17, 9),
-            new Budget(Via.ALL_SHARDS, "SET", 64, 7_600, 10.2, 46, 21));
+            new Budget(Via.ONE_SHARD, "SET", 1, 60_000, 3.4, 13, 9),
+            new Budget(Via.ONE_SHARD, "SET", 64, 4_900, 3.4, 13, 9),
+            new Budget(Via.ALL_SHARDS, "SET", 64, 6_300, 10.2, 40, 24));
 
     private static final String VALUE = "v".repeat(100);
 

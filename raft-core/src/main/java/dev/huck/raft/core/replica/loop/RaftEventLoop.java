@@ -261,7 +261,7 @@ public final class RaftEventLoop {
     }
 
     private void executeEffects() {
-        group.machine.process(group.replicator.currentState());
+        group.machine.process(group.replicator.currentState(raft.leaseUntil()));
         List<RaftEffect> wanted = raft.effects();
         if (group.invariants != null) {
             group.invariants.checkAfter(wanted);
@@ -270,7 +270,7 @@ public final class RaftEventLoop {
         // Publish the status before any message is sent: if this iteration gave up the lease, readers must learn that
         // before the next leader does.
         view = RaftStatusView.of(raft);
-        group.replicator.publish();
+        group.replicator.publish(view.leaseUntil());
         for (RaftEffect effect : wanted) {
             group.observer.beforeEffect(effect, view, group.machine.appliedIndex());
             effect.handle(effects);

@@ -227,7 +227,7 @@ final class RaftGroupComponents {
                 new ShutdownClientDrainer(host.transport(), peers, host.budget(), replicator.pending),
                 machine,
                 this::closeFiles);
-        replicator.publish();
+        replicator.publish(raft.leaseUntil());
     }
 
     /** Returns the error for a request that only the leader can handle. */

@@ -53,7 +53,7 @@ final class RaftReplicator implements Replicator {
     }
 
     /** Makes the core's current state visible to other threads. */
-    void publish() {
+    void publish(long leaseUntil) {
         Raft raft = group.raft;
         boolean isRecovering = raft.loss() != DataLossCause.NONE || raft.isRepairing();
         if (published == null && isRecovering) {
@@ -61,10 +61,11 @@ final class RaftReplicator implements Replicator {
         } else if (lastPossiblyLostIndex == Long.MAX_VALUE && !isRecovering) {
             lastPossiblyLostIndex = raft.last().index();
         }
-        published = currentState();
+        published = currentState(leaseUntil);
     }
 
-    ReplicationState currentState() {
+    /** @param leaseUntil the end of the lease, which is costly to compute */
+    ReplicationState currentState(long leaseUntil) {
         Raft raft = group.raft;
         boolean isLeader = raft.role() == Role.LEADER;
         return new ReplicationState(
@@ -77,7 +78,7 @@ final class RaftReplicator implements Replicator {
                 raft.last().index(),
                 raft.commitIndex(),
                 group.observer.catchUp().leaderCommitIndex(),
-                raft.leaseUntil(),
+                leaseUntil,
                 raft.confirmsReads(),
                 lastPossiblyLostIndex);
     }
@@ -104,7 +105,7 @@ final class RaftReplicator implements Replicator {
             pending.add(lastBatch, proposal.context(), proposal.deadline());
         }
         scheduleTimeoutCheck();
-        return currentState();
+        return currentState(raft.leaseUntil());
     }
 
     @Override
