@@ -22,7 +22,7 @@ import java.util.zip.ZipInputStream;
 /** The folder with the recorded files of one release. {@code testing/released/README.md} describes the files. */
 record RecordedReleaseFiles(Path folder) {
     private static final String CLONE = "dev.huck.example.clone.Clone";
-    private static final String RATIS_JAR = "engines/engine-ratis.jar";
+    static final String RATIS_JAR = "engines/engine-ratis.jar";
 
     /** Returns all releases, oldest first. */
     static List<RecordedReleaseFiles> all() {

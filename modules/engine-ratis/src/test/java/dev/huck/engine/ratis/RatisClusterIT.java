@@ -74,7 +74,7 @@ class RatisClusterIT {
 
     /**
      * Returns this test's class path as absolute paths. Huck's own engine and its log stores are left out, as in a
-     * program that depends only on engine-ratis.
+     * program that depends only on engine-ratis, and excludes raft-core.
      */
     private static String classPath() {
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))

@@ -46,8 +46,8 @@ public final class RaftEngine implements Engine {
     }
 
     /**
-     * The server and the test kit bring this module, and an application of an earlier release had it for any engine. So
-     * only a durable log store on the path shows that the application wants this engine.
+     * The server, the test kit and the engine for Ratis bring this module. So only a durable log store on the path shows
+     * that the application wants this engine.
      */
     @Override
     public boolean isComplete() {
