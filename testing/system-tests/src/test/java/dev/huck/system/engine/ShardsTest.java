@@ -92,6 +92,21 @@ class ShardsTest {
     }
 
     @Test
+    void commandForASelectedShardIsNotOvertakenAfterTheClientHasLeftThatShard() throws IOException {
+        for (RespTestClient client : List.of(local, relayed)) {
+            assertEquals(
+                    "[OK, null, OK, 1, job]",
+                    pipeline(
+                            client,
+                            "RAFT GROUP USE shard-0",
+                            "BLPOP b 0.5",
+                            "RAFT GROUP USE default",
+                            "RPUSH b job",
+                            "LPOP b"));
+        }
+    }
+
+    @Test
     void splitCommandsKeepTheOrderOfKeysAndReplies() throws IOException {
         for (RespTestClient client : List.of(local, relayed)) {
             assertEquals(

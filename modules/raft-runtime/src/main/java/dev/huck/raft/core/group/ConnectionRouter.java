@@ -143,8 +143,10 @@ final class ConnectionRouter implements ClientChannels {
         } else {
             int shard = context.locator().directory().shards().shardOf(selected.name());
             String refusal = shard < 0 ? null : shards.refusal(shard, command);
-            if (refusal == null) {
+            if (shard < 0) {
                 selected.add(request);
+            } else if (refusal == null) {
+                shardRoutes.send(selected, request);
             } else {
                 request.fail(refusal);
                 if (isQueued) {
@@ -361,10 +363,11 @@ final class ConnectionRouter implements ClientChannels {
         output.lock.run(() -> {
             output.closed();
             // The routes fail the remaining commands, which releases their memory.
-            gate.flush();
             homeRoute.close();
             List.copyOf(shardRoutes.used()).forEach(GroupRoute::close);
             routes.forEach(GroupRoute::close);
+            // Only one command can wait for earlier commands, so those must have failed before the delayed ones run.
+            gate.flush();
         });
         flush();
     }

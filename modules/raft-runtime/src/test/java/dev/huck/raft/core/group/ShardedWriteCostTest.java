@@ -163,6 +163,16 @@ class ShardedWriteCostTest {
     }
 
     @Test
+    void memoryIsReleasedIfTheClientLeavesWhileSeveralCommandsWaitForEarlierOnes() {
+        send("set mine 1", "raft group use default", "raft group use default");
+        set("mine");
+        session.closed();
+        commit(shard);
+        home.manualThread.run();
+        assertEquals(0, budget.held());
+    }
+
+    @Test
     void batchForTwoShardsIsAnsweredWithOneFlush() {
         send("set mine 1", "set theirs 2", "set mine 3");
         int flushes = connection.flushes;

@@ -157,7 +157,8 @@ public final class ShardRoutes {
         routes.values().forEach(GroupRoute::inputEnded);
     }
 
-    void send(GroupRoute route, RoutedCommand request) {
+    /** Sends a command for which {@link #afterEarlierCommands} waits. */
+    public void send(GroupRoute route, RoutedCommand request) {
         unanswered++;
         request.afterAnswer(onAnswered);
         route.add(request);
