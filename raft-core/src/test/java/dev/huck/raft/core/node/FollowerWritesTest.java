@@ -57,6 +57,19 @@ final class FollowerWritesTest {
     }
 
     @Test
+    void largeWriteMustFitIntoTheLeadersMemoryBudget() {
+        ManualCluster small = new ManualCluster();
+        small.startVoters(1, () -> Options.builder().memoryBudgetBytes(1 << 20));
+        TestNode follower =
+                small.start(2, Options.builder().join(ManualCluster.address(1)).learner(true));
+        small.run(1_000);
+        assertEquals(1, small.await(increment(follower)).asLong());
+        Result reply = small.await(follower.node.client().send("inc", "x".repeat(2 << 20)));
+        assertTrue(reply.isError() && reply.toString().contains("--memory-budget"), reply::toString);
+        assertEquals(2, small.await(increment(follower)).asLong());
+    }
+
+    @Test
     void leaderAnswersForAFollowerThatGetsHeartbeatsButNoEntries() {
         TestNode follower = settled(voters.get(1));
         cluster.loses = envelope -> isAppendFor(follower, envelope)

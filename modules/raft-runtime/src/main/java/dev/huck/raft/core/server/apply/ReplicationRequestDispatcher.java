@@ -176,7 +176,7 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
         if (replies.dispatch.hasProxied()) {
             return Destination.LEADERS_PROXY;
         }
-        if (isPlainWrite && proposer.answersForwardedWrites()) {
+        if (isPlainWrite && proposer.answersForwardedWrites() && !next.isTooLargeToAppend()) {
             return Destination.LEADERS_LOG;
         }
         if (!followsAppendedWrite(next)) {

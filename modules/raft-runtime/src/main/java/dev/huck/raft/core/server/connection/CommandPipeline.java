@@ -282,7 +282,7 @@ final class CommandPipeline {
     }
 
     private static boolean mayNeedProxy(QueuedClientCommand request) {
-        return request.consistency() == Consistency.MEDIUM;
+        return request.consistency() == Consistency.MEDIUM || request.isTooLargeToAppend();
     }
 
     /**

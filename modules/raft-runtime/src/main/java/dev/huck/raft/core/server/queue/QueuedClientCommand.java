@@ -23,6 +23,8 @@ public abstract sealed class QueuedClientCommand implements ClientRequest
      */
     public static final int OVERHEAD = 384;
 
+    private static final long MAX_APPENDED_BYTES = 1 << 20;
+
     private static final AtomicReferenceFieldUpdater<QueuedClientCommand, @Nullable QueuedClientCommand> NEXT =
             AtomicReferenceFieldUpdater.newUpdater(QueuedClientCommand.class, QueuedClientCommand.class, "next");
 
@@ -168,6 +170,11 @@ public abstract sealed class QueuedClientCommand implements ClientRequest
     public boolean isApplied() {
         ForwardingState current = forwarding;
         return current != null && current.isApplied;
+    }
+
+    /** Whether a follower must send this command to a proxy, because only a proxy's commands count against the leader's budget. */
+    public boolean isTooLargeToAppend() {
+        return cost > MAX_APPENDED_BYTES;
     }
 
     /** Whether the leader runs this command for a proxy client. */
