@@ -69,7 +69,7 @@ final class OnDemandSnapshots {
         return Math.max(usual, MAX_LOG_PER_SNAPSHOT * snapshotBytes);
     }
 
-    /** Whether a follower is joining, and must not replay earlier entries; see {@link ReplicatedMachine#needsSnapshotToJoin}. */
+    /** Whether a follower is joining, and must not replay earlier entries; see {@link ReplicatedMachine.Program#needsSnapshotToJoin}. */
     boolean needsFreshSnapshot(FollowerInfo follower) {
         Configuration configuration = agreed.configuration();
         return machine.program().needsSnapshotToJoin()

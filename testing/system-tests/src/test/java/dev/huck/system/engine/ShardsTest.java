@@ -299,6 +299,19 @@ class ShardsTest {
     }
 
     @Test
+    void commandAfterAPipelinedUnsubscribeGoesToItsShard() throws IOException {
+        local.call("SUBSCRIBE", "news");
+        assertEquals("[[unsubscribe, news, 0], null]", pipeline(local, "UNSUBSCRIBE news", "GET absent"));
+    }
+
+    @Test
+    void commandForASelectedShardIsNotOvertakenAfterReset() throws IOException {
+        assertEquals(
+                "[OK, null, RESET, 1, job]",
+                pipeline(local, "RAFT GROUP USE shard-0", "BLPOP b 0.5", "RESET", "RPUSH b job", "LPOP b"));
+    }
+
+    @Test
     void slowLogHasTheCommandsOfTheShards() throws IOException {
         local.call("CLIENT", "SETNAME", "tortoise");
         assertEquals(

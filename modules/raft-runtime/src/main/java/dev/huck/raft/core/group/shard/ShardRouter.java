@@ -88,7 +88,7 @@ public final class ShardRouter {
                     || spec == null
                     || !spec.arity().accepts(command.count())
                     || (lookup.isFound() && !lookup.isBuiltIn())
-                    || (home.mayBeSubscribedInResp2() && home.isSubscribed())) {
+                    || home.staysSubscribedInResp2()) {
                 routes.home.add(request); // The channel reports the error.
             } else if (lookup.isBuiltIn()) {
                 routeBuiltIn(request, command, spec);

@@ -150,7 +150,7 @@ public final class StatePersistence {
         }
     }
 
-    /** See {@link ReplicatedMachine#saveWhenClosed}. Thread-safe. */
+    /** Makes a verified state be saved at the close; see {@link ReplicatedMachine#close}. Thread-safe. */
     void saveWhenClosed(long logBase) {
         if (isVerified) {
             snapshotStore.keepOldestFrom(logBase);

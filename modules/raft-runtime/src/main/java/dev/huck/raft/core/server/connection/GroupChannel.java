@@ -173,7 +173,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
             error(StateMachineStartup.STARTING_ERROR);
         } else if (refusal != null) {
             refuse(command, lookup, refusal);
-        } else if (mayBeSubscribedInResp2() && subscriptions.staysSubscribed() && !lookup.hasFlag("while_subscribed")) {
+        } else if (staysSubscribedInResp2() && !lookup.hasFlag("while_subscribed")) {
             error("ERR Can't execute '" + command.name()
                     + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT /"
                     + " RESET are allowed in this context");
@@ -464,6 +464,11 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
      */
     public boolean mayBeSubscribedInResp2() {
         return listens() && caller.settings().protocol() < 3;
+    }
+
+    /** Whether the client uses RESP2 and is subscribed, and none of its unanswered commands can change that. */
+    public boolean staysSubscribedInResp2() {
+        return mayBeSubscribedInResp2() && subscriptions.staysSubscribed();
     }
 
     @Override

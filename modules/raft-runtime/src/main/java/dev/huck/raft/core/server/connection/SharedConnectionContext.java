@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 /**
  * The objects that all connections of a node share.
  *
- * @param replicator receives the commands that need the log or the leader
+ * @param proposer receives the commands that need the log or the leader
  * @param cluster knows the other members
  * @param commands the commands that the node answers itself
  * @param current provides the current state machine instance, which routes all other commands

@@ -86,7 +86,6 @@ public final class FailedStepResolver {
         }
     }
 
-    /** @param self this node's store id */
     public FailedStepResolver(
             EngineTraits engine,
             ReplicatedState state,
