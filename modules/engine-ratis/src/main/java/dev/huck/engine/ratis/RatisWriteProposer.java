@@ -54,7 +54,7 @@ final class RatisWriteProposer {
     }
 
     /**
-     * @param eventLoop runs a task in an event-loop iteration, at the end of which {@link #send} is called
+     * @param eventLoop runs a task in an event-loop iteration, at the end of which {@link #check} is called
      */
     RatisWriteProposer(
             NodeEnvironment environment,

@@ -30,7 +30,6 @@ public final class RequestQueue implements Proposer {
     private static final int BYTES_PER_EXTRA_COUNT = 1 << 10;
 
     private static final int MAX_ITEMS_PER_BATCH = 4096;
-    private static final Runnable WAKE = () -> {};
 
     private final Replicator replicator;
     private final EngineTraits traits;
@@ -118,7 +117,7 @@ public final class RequestQueue implements Proposer {
     }
 
     private void wake() {
-        traits.eventLoop().execute(WAKE);
+        traits.eventLoop().execute(() -> {});
     }
 
     @Override
