@@ -1,6 +1,7 @@
 package dev.huck.raft.core.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Options;
@@ -96,14 +97,17 @@ final class FollowerWritesTest {
     @Test
     void removedFollowerStillLearnsThatItsEarlierWriteIsCommitted() {
         TestNode learner = learner();
-        cluster.loses = envelope ->
-                envelope.message() instanceof RaftMessage.AppendReply reply && reply.from() == learner.storeId();
+        // The write and the removal are committed together, before the leader knows that the learner has either entry.
+        cluster.loses = envelope -> envelope.message() instanceof RaftMessage.AppendReply;
         CompletableFuture<Result> reply = increment(learner);
         cluster.run(0);
         CompletionStage<Void> removal = leader.node.removeMember(learner.node.address());
         cluster.run(0);
+        cluster.loses = envelope ->
+                envelope.message() instanceof RaftMessage.AppendReply stored && stored.from() == learner.storeId();
+        cluster.await(removal);
+        assertFalse(reply.isDone());
         cluster.loses = envelope -> false;
-        assertTrue(removal.toCompletableFuture().isDone());
         assertEquals(2, cluster.await(reply).asLong());
     }
 }
