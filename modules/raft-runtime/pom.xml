@@ -24,6 +24,8 @@
     <huck.javadoc.packages>all</huck.javadoc.packages>
     <huck.javadoc.types>package</huck.javadoc.types>
     <huck.javadoc.internal>true</huck.javadoc.internal>
+    <!-- Surefire opens only the packages of the selected tests to JUnit, and some tests extend a class of this package. -->
+    <huck.test.jvm>--add-opens dev.huck.raft.runtime/dev.huck.raft.core.testing=ALL-UNNAMED</huck.test.jvm>
   </properties>
 
   <dependencies>
@@ -64,6 +66,10 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
+            <configuration>
+              <!-- Maven resolves the jar for raft-core also with -DskipTests. The jar is empty then. -->
+              <skip>false</skip>
+            </configuration>
           </execution>
         </executions>
       </plugin>
