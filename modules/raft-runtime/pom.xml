@@ -18,14 +18,13 @@
 
   <properties>
     <test.forks>2</test.forks>
-    <!-- Tests that look at what is logged. -->
-    <huck.test.jvm>--add-reads dev.huck.raft.runtime=ch.qos.logback.classic,ch.qos.logback.core</huck.test.jvm>
+    <!-- Some tests look at what is logged. Others extend a class of the package testing, which Surefire opens to JUnit only
+         if a selected test is in that package. -->
+    <huck.test.jvm>--add-reads dev.huck.raft.runtime=ch.qos.logback.classic,ch.qos.logback.core --add-opens dev.huck.raft.runtime/dev.huck.raft.core.testing=ALL-UNNAMED</huck.test.jvm>
     <!-- Nothing is exported: its pages are for those who work on it. -->
     <huck.javadoc.packages>all</huck.javadoc.packages>
     <huck.javadoc.types>package</huck.javadoc.types>
     <huck.javadoc.internal>true</huck.javadoc.internal>
-    <!-- Surefire opens only the packages of the selected tests to JUnit, and some tests extend a class of this package. -->
-    <huck.test.jvm>--add-opens dev.huck.raft.runtime/dev.huck.raft.core.testing=ALL-UNNAMED</huck.test.jvm>
   </properties>
 
   <dependencies>

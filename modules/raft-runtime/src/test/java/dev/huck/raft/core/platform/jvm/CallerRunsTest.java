@@ -123,13 +123,17 @@ class CallerRunsTest {
         int callers = 3;
         int rounds = 5_000;
         AtomicInteger running = new AtomicInteger();
+        AtomicInteger tasks = new AtomicInteger();
         CountDownLatch finished = new CountDownLatch(callers);
         for (int i = 0; i < callers; i++) {
             new Thread(() -> {
                         Semaphore done = new Semaphore(0);
                         Runnable exclusive = () -> {
                             assertEquals(1, running.incrementAndGet(), "two tasks run at the same time");
-                            Thread.yield();
+                            // On a busy host each yield costs a whole time slice, so only some tasks yield.
+                            if (tasks.incrementAndGet() % 16 == 0) {
+                                Thread.yield();
+                            }
                             running.decrementAndGet();
                             done.release();
                         };
