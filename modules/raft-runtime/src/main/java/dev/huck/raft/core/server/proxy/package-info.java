@@ -1,7 +1,7 @@
 /**
  * Lets the leader run a follower's command for a proxy client, and send the reply.
  *
- * <p>A plain write needs this package only in two cases: while a member runs an earlier release, and while the follower lags too far to
- * answer from its own state. Blocking commands and {@code medium} reads always use it.
+ * <p>Blocking commands and {@code medium} reads use this package. So does a plain write if a member runs an earlier release, if the
+ * write is large, or if the follower lags or is leaving the cluster.
  */
 package dev.huck.raft.core.server.proxy;

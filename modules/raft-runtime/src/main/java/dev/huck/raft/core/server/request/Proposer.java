@@ -52,8 +52,8 @@ public interface Proposer {
     boolean canForward();
 
     /**
-     * Whether a plain write that is forwarded now need only be {@linkplain ClientRequest#isAppended appended}: all members know that
-     * way, and this node applies the log without much delay.
+     * Whether a plain write that is forwarded now need only be {@linkplain ClientRequest#isAppended appended}: all members support
+     * appended writes, and this node stays a member and applies the log without much delay.
      */
     boolean answersForwardedWrites();
 
