@@ -19,6 +19,8 @@ module dev.huck.bench {
             com.google.gson;
     opens dev.huck.bench.cluster to
             info.picocli;
+    opens dev.huck.bench.compare to
+            com.google.gson;
     opens dev.huck.bench.etcd to
             info.picocli;
     opens dev.huck.bench.report to

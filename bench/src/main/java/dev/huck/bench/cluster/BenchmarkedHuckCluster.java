@@ -1,5 +1,6 @@
 package dev.huck.bench.cluster;
 
+import dev.huck.bench.compare.Pausable;
 import dev.huck.bench.load.OneShotClient;
 import dev.huck.bench.load.ResourceMonitor;
 import dev.huck.harness.Await;
@@ -11,7 +12,7 @@ import java.util.Collections;
 import java.util.List;
 
 /** A cluster of Huck nodes, each started as a process by the launcher script. */
-public final class BenchmarkedHuckCluster implements ServerUnderTest {
+public final class BenchmarkedHuckCluster implements ServerUnderTest, Pausable {
     private static final int MAX_VOTERS_WITH_SHARDS = 5;
 
     private final ChildProcesses children;
@@ -20,6 +21,7 @@ public final class BenchmarkedHuckCluster implements ServerUnderTest {
     private final List<String> options;
     private final List<HuckNodeProcess> nodes = new ArrayList<>();
     private final List<Path> gcLogs = new ArrayList<>();
+    private final long firstTerm;
     private int startedNodes;
 
     /**
@@ -44,6 +46,7 @@ public final class BenchmarkedHuckCluster implements ServerUnderTest {
                 node.awaitListening();
             }
             Await.retrying("cluster of " + size, () -> hasLeaderAndAllVoters() ? this : null);
+            firstTerm = nodes.get(0).stat("term");
         } catch (IOException e) {
             close();
             throw e;
@@ -125,6 +128,29 @@ public final class BenchmarkedHuckCluster implements ServerUnderTest {
     @Override
     public ResourceMonitor resourceMonitor() throws IOException {
         return new ResourceMonitor(nodes.stream().map(HuckNodeProcess::pid).toList(), gcLogs);
+    }
+
+    @Override
+    public void pause() throws IOException {
+        for (HuckNodeProcess node : nodes) {
+            node.pause();
+        }
+    }
+
+    @Override
+    public void resume() throws IOException {
+        for (HuckNodeProcess node : nodes) {
+            node.resume();
+        }
+    }
+
+    /** Fails if there was an election since the cluster was formed. */
+    @Override
+    public void verify() throws IOException {
+        long term = nodes.get(0).stat("term");
+        if (term != firstTerm) {
+            throw new IOException("the leader has changed: the term was " + firstTerm + ", and is " + term);
+        }
     }
 
     @Override

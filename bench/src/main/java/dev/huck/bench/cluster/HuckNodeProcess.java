@@ -1,5 +1,6 @@
 package dev.huck.bench.cluster;
 
+import dev.huck.bench.compare.Pausable;
 import dev.huck.bench.load.OneShotClient;
 import dev.huck.bench.load.ResourceMonitor;
 import dev.huck.harness.Await;
@@ -14,7 +15,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A node of the Redis clone in its own process. It keeps its port when it is restarted. */
-public final class HuckNodeProcess implements ServerUnderTest {
+public final class HuckNodeProcess implements ServerUnderTest, Pausable {
     private final Path folder;
     private final boolean isSecure;
     private final int clusterPort;
@@ -100,14 +101,18 @@ public final class HuckNodeProcess implements ServerUnderTest {
         process.launch();
     }
 
-    /** Pauses the process, as if its host were suspended. */
+    @Override
     public void pause() throws IOException {
-        process.pause();
+        if (process.isAlive()) {
+            process.pause();
+        }
     }
 
-    /** Resumes the process. */
+    @Override
     public void resume() throws IOException {
-        process.resume();
+        if (process.isAlive()) {
+            process.resume();
+        }
     }
 
     /** Returns the value of a metric in {@code RAFTSTATS}. */

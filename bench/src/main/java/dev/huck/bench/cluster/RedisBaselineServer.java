@@ -1,16 +1,18 @@
 package dev.huck.bench.cluster;
 
+import dev.huck.bench.compare.Pausable;
 import dev.huck.bench.load.OneShotClient;
 import dev.huck.bench.load.ResourceMonitor;
 import dev.huck.harness.Await;
 import dev.huck.harness.ChildProcesses;
+import dev.huck.harness.ProcessSignals;
 import dev.huck.harness.RedisProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
 /** A single redis-server with an append-only file. */
-public final class RedisBaselineServer implements ServerUnderTest {
+public final class RedisBaselineServer implements ServerUnderTest, Pausable {
     private final ChildProcesses children;
     private final Path folder;
     private final List<String> options;
@@ -41,8 +43,15 @@ public final class RedisBaselineServer implements ServerUnderTest {
         OneShotClient.call(address(), "CONFIG", "SET", "auto-aof-rewrite-percentage", "100");
     }
 
-    /** Waits until no child process rewrites the append-only file. */
-    public void awaitRewrite() throws IOException {
+    /** Rewrites the append-only file, so that it holds only an RDB snapshot, and waits for the end. */
+    public void rewrite() throws IOException {
+        OneShotClient.call(address(), "CONFIG", "SET", "auto-aof-rewrite-percentage", "0");
+        awaitRewrite();
+        OneShotClient.call(address(), "BGREWRITEAOF");
+        awaitRewrite();
+    }
+
+    private void awaitRewrite() throws IOException {
         Await.retrying(
                 "end of the rewrite",
                 () -> OneShotClient.call(address(), "INFO", "persistence").contains("aof_rewrite_in_progress:0")
@@ -82,6 +91,20 @@ public final class RedisBaselineServer implements ServerUnderTest {
     @Override
     public ResourceMonitor resourceMonitor() throws IOException {
         return new ResourceMonitor(List.of(process.pid()), List.of());
+    }
+
+    @Override
+    public void pause() throws IOException {
+        if (process.process().isAlive()) {
+            ProcessSignals.pause(process.process());
+        }
+    }
+
+    @Override
+    public void resume() throws IOException {
+        if (process.process().isAlive()) {
+            ProcessSignals.resume(process.process());
+        }
     }
 
     /** Kills the server and waits until it has ended. */

@@ -1,5 +1,7 @@
 package dev.huck.bench.cluster;
 
+import dev.huck.bench.compare.Alternation;
+import dev.huck.bench.compare.Pausable;
 import dev.huck.bench.load.OneShotClient;
 import dev.huck.bench.load.ResourceMonitor;
 import dev.huck.harness.Await;
@@ -10,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A redis-server with two replicas, all with {@code appendfsync always}. */
-public final class ReplicatedRedisServers implements ServerUnderTest {
+public final class ReplicatedRedisServers implements ServerUnderTest, Pausable {
     private static final int REPLICAS = 2;
 
     private final List<RedisBaselineServer> servers = new ArrayList<>();
@@ -20,6 +22,8 @@ public final class ReplicatedRedisServers implements ServerUnderTest {
         try {
             for (int i = 0; i <= REPLICAS; i++) {
                 servers.add(new RedisBaselineServer(children, folder.resolve("" + i), "always"));
+                OneShotClient.call(
+                        servers.get(i).address(), "CONFIG", "SET", "repl-timeout", "" + Alternation.MAX_PAUSE_SECONDS);
             }
             OneShotClient.call(address(), "CONFIG", "SET", "repl-diskless-sync-delay", "0");
             String[] master = address().split(":", -1);
@@ -48,6 +52,20 @@ public final class ReplicatedRedisServers implements ServerUnderTest {
     public ResourceMonitor resourceMonitor() throws IOException {
         return new ResourceMonitor(
                 servers.stream().map(RedisBaselineServer::pid).toList(), List.of());
+    }
+
+    @Override
+    public void pause() throws IOException {
+        for (RedisBaselineServer server : servers) {
+            server.pause();
+        }
+    }
+
+    @Override
+    public void resume() throws IOException {
+        for (RedisBaselineServer server : servers) {
+            server.resume();
+        }
     }
 
     @Override

@@ -125,6 +125,10 @@ public final class LoadGenerator implements AutoCloseable {
         startPacer();
         long before = answered;
         pollUntil(measurementStart + nanos(load.seconds()));
+        // A stall of the server can outlast a short measurement.
+        while (answered == before && System.nanoTime() - lastAnswer < REPLY_TIMEOUT_NANOS) {
+            pollOnce(MILLI_NANOS);
+        }
         return finish(answered - before, monitor);
     }
 

@@ -1,5 +1,7 @@
 package dev.huck.bench.load;
 
+import dev.huck.bench.compare.Slice;
+import java.io.IOException;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,14 @@ public record LoadResult(
                     nanos.getValueAtPercentile(99.9) / 1e3,
                     nanos.getMaxValue() / 1e3);
         }
+    }
+
+    /** Returns the figures that comparisons use, or fails if an operation has failed. */
+    public Slice slice() throws IOException {
+        if (errors > 0 || unanswered > 0) {
+            throw new IOException("a compared load has failed: " + line());
+        }
+        return new Slice(load.seconds(), perSecond, usage.serverMicros(), latency.p50(), latency.p99());
     }
 
     /** Returns a one-line summary of the result. */

@@ -1,5 +1,6 @@
 package dev.huck.bench.report;
 
+import dev.huck.bench.compare.Ratio;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -7,8 +8,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Groups of horizontal bars, drawn as SVG. Each bar shows its value, and each group has its own scale from zero, because
- * the groups' values may differ by orders of magnitude.
+ * Groups of horizontal bars for ratios, drawn as SVG. Each bar shows its median, and a line for its confidence interval.
+ * Each group has its own scale from zero.
  */
 public final class BarChart {
     private static final int WIDTH = 800;
@@ -18,19 +19,23 @@ public final class BarChart {
     private static final int LINE_HEIGHT = 20;
     private static final int BAR_HEIGHT = 14;
 
-    private record Bar(String label, double value, boolean isHighlighted) {}
+    private record Bar(String label, Ratio ratio, boolean isHighlighted) {
+        double end() {
+            return Math.max(ratio.median(), ratio.high());
+        }
+    }
 
     private final String title;
     private final Map<String, List<Bar>> groups = new LinkedHashMap<>();
 
-    /** Creates a chart without bars; the title should name the unit. */
+    /** Creates a chart without bars. */
     public BarChart(String title) {
         this.title = title;
     }
 
     /** Adds a bar to a group. A highlighted bar has a colour, and the others are grey. */
-    public BarChart add(String group, String label, double value, boolean isHighlighted) {
-        groups.computeIfAbsent(group, name -> new ArrayList<>()).add(new Bar(label, value, isHighlighted));
+    public BarChart add(String group, String label, Ratio ratio, boolean isHighlighted) {
+        groups.computeIfAbsent(group, name -> new ArrayList<>()).add(new Bar(label, ratio, isHighlighted));
         return this;
     }
 
@@ -49,7 +54,7 @@ public final class BarChart {
             y += MARGIN + LINE_HEIGHT;
             body.append(text(MARGIN, y, "font-weight=\"bold\"", group.getKey()));
             double largest =
-                    group.getValue().stream().mapToDouble(Bar::value).max().orElseThrow();
+                    group.getValue().stream().mapToDouble(Bar::end).max().orElseThrow();
             for (Bar bar : group.getValue()) {
                 y += LINE_HEIGHT;
                 body.append(bar(bar, y, largest));
@@ -69,7 +74,8 @@ public final class BarChart {
     }
 
     private static String bar(Bar bar, int baseline, double largest) {
-        int length = (int) Math.round(LONGEST_BAR * bar.value / largest);
+        int length = (int) Math.round(LONGEST_BAR * bar.ratio.median() / largest);
+        int end = (int) Math.round(LONGEST_BAR * bar.end() / largest);
         return text(BARS_LEFT - MARGIN / 2, baseline, "text-anchor=\"end\"", bar.label)
                 + String.format(
                         Locale.ROOT,
@@ -79,11 +85,19 @@ public final class BarChart {
                         length,
                         BAR_HEIGHT,
                         bar.isHighlighted ? "#1f6fb2" : "#a6adb4")
+                + (bar.ratio.hasInterval()
+                        ? String.format(
+                                Locale.ROOT,
+                                "<path d=\"M%d %d H%d\" stroke=\"black\" stroke-width=\"2\"/>\n",
+                                BARS_LEFT + Math.round(LONGEST_BAR * bar.ratio.low() / largest),
+                                baseline + 2 - BAR_HEIGHT / 2,
+                                BARS_LEFT + end)
+                        : "")
                 + text(
-                        BARS_LEFT + length + MARGIN / 2,
+                        BARS_LEFT + end + MARGIN / 2,
                         baseline,
                         "fill=\"#444\"",
-                        String.format(Locale.ROOT, "%,.0f", bar.value));
+                        String.format(Locale.ROOT, "%.2f", bar.ratio.median()));
     }
 
     private static String text(int x, int y, String attributes, String text) {

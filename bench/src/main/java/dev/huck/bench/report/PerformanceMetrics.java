@@ -1,5 +1,6 @@
 package dev.huck.bench.report;
 
+import dev.huck.bench.compare.Ratio;
 import dev.huck.bench.load.GcPauses;
 import dev.huck.bench.load.LoadResult;
 import dev.huck.bench.load.ProcessResourceUsage;
@@ -75,8 +76,6 @@ public record PerformanceMetrics(
 
     /** Returns the median of one metric; for an even number of values, the mean of the middle two. */
     public static <T> double median(List<T> things, ToDoubleFunction<T> figure) {
-        double[] sorted = things.stream().mapToDouble(figure).sorted().toArray();
-        int middle = sorted.length / 2;
-        return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
+        return Ratio.median(things.stream().mapToDouble(figure).toArray());
     }
 }

@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -70,11 +69,7 @@ public final class PerformanceReport {
             if (Files.exists(file)) {
                 SavedPart saved = BenchmarkResults.read(file, SavedPart.class);
                 runs.row(describeRun(part, saved, host));
-                saved.targets.forEach(target -> targets.row(
-                        target.description(),
-                        String.format(Locale.ROOT, "%.2f", target.ratio()),
-                        Double.toString(target.goal()),
-                        target.ratio() >= target.goal() ? "reached" : "missed"));
+                saved.targets.forEach(target -> targets.row(target.cells()));
                 sections.append('\n').append(Files.readString(folder.resolve(part + ".md")));
             } else {
                 runs.row(part, "", "", "", "", "not measured");

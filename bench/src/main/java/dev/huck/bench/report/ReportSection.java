@@ -1,5 +1,6 @@
 package dev.huck.bench.report;
 
+import dev.huck.bench.compare.Ratio;
 import java.util.List;
 import java.util.Map;
 
@@ -12,6 +13,21 @@ import java.util.Map;
  */
 public record ReportSection(
         String title, String markdown, Map<String, BarChart> plots, List<Target> targets, boolean hasFailures) {
-    /** A measured ratio, and the ratio that it should reach. */
-    public record Target(String description, double ratio, double goal) {}
+    /**
+     * A measured ratio, and the ratio that it should reach.
+     *
+     * @param isUpperLimit whether a lower ratio is better
+     */
+    public record Target(String description, Ratio ratio, double goal, boolean isUpperLimit) {
+        String[] cells() {
+            return new String[] {
+                description,
+                ratio.toString(),
+                (isUpperLimit ? "≤ " : "≥ ") + goal,
+                isUpperLimit
+                        ? ratio.verdict(Double.NEGATIVE_INFINITY, goal)
+                        : ratio.verdict(goal, Double.POSITIVE_INFINITY)
+            };
+        }
+    }
 }

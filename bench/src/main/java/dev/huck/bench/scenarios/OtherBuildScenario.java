@@ -1,42 +1,60 @@
 package dev.huck.bench.scenarios;
 
 import dev.huck.bench.cluster.BenchmarkedHuckCluster;
-import dev.huck.bench.load.LoadGenerator;
-import dev.huck.bench.load.LoadResult;
-import dev.huck.bench.load.LoadSpec;
+import dev.huck.bench.compare.Alternation;
 import dev.huck.bench.load.protocol.LoadOperationMix;
+import dev.huck.bench.scenarios.ScenarioComparisons.Subject;
 import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
-import dev.huck.bench.scenarios.support.RepeatedMeasurements;
+import dev.huck.bench.scenarios.support.ScenarioSkippedException;
 import dev.huck.bench.scenarios.support.SetCommandLoad;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
 
-/** Compares the throughput of a cluster with one group with that of another build. The clusters take turns. */
-final class OtherBuildScenario implements BenchmarkScenario {
-    private static final SetCommandLoad BASE = SetCommandLoad.BASE;
-    private static final int ROUNDS = 10;
-    private static final double ROUND_SECONDS = 1;
-    private static final double WARM_UP_SECONDS = 10;
+/** Compares a cluster with one group with that of another build. It has options of its own. */
+final class OtherBuildScenario implements ComparingScenario {
+    /** The loads, by their names on the command line. */
+    private enum Choice {
+        SET1(LoadOperationMix.SET, 1),
+        SET16(LoadOperationMix.SET, 16),
+        GET1(LoadOperationMix.GET, 1),
+        GET16(LoadOperationMix.GET, 16);
 
-    private record MeasuredLoad(LoadOperationMix command, int pipeline) {}
+        private final LoadOperationMix command;
+        private final int pipeline;
 
-    private static final List<MeasuredLoad> LOADS = List.of(
-            new MeasuredLoad(LoadOperationMix.SET, 1),
-            new MeasuredLoad(LoadOperationMix.SET, 16),
-            new MeasuredLoad(LoadOperationMix.GET, 16));
-
-    /** The rounds of one load on one cluster. */
-    private record Rounds(BenchmarkedHuckCluster cluster, RepeatedMeasurements rates, RepeatedMeasurements cpuMicros) {
-        Rounds(BenchmarkedHuckCluster cluster) {
-            this(cluster, new RepeatedMeasurements(), new RepeatedMeasurements());
+        Choice(LoadOperationMix command, int pipeline) {
+            this.command = command;
+            this.pipeline = pipeline;
         }
+    }
 
-        void measure(MeasuredLoad load, double seconds) throws IOException {
-            LoadResult result = runLoad(cluster, load, seconds);
-            rates.add(result.perSecond());
-            cpuMicros.add(result.usage().serverMicros());
-        }
+    @Option(
+            names = "--baseline",
+            paramLabel = "FILE",
+            description = "the launcher of another build, with which the scenario 'builds' compares")
+    private @Nullable Path baseline;
+
+    @Option(names = "--nodes", paramLabel = "N", description = "nodes of each cluster in 'builds' (default: 3)")
+    private int nodes = 3;
+
+    @Option(
+            names = "--loads",
+            paramLabel = "NAME",
+            split = ",",
+            description = "commands and pipelines in 'builds' (default: all): set1, set16, get1, get16")
+    private List<Choice> choices = List.of(Choice.values());
+
+    @Nullable
+    Path baseline() {
+        return baseline;
+    }
+
+    int nodes() {
+        return nodes;
     }
 
     @Override
@@ -45,48 +63,28 @@ final class OtherBuildScenario implements BenchmarkScenario {
     }
 
     @Override
-    public void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
-        try (BenchmarkedHuckCluster other = context.baselineCluster();
-                BenchmarkedHuckCluster own = context.cluster(3)) {
+    public void runRound(BenchmarkScenarioContext context, Alternation turns, ScenarioComparisons results)
+            throws IOException {
+        Path script = baseline;
+        if (script == null) {
+            throw new ScenarioSkippedException("name another checkout's bin/clone with --baseline");
+        }
+        List<ComparedLoad> loads = choices.stream()
+                .distinct()
+                .map(choice -> new ComparedLoad(choice.command, choice.pipeline))
+                .toList();
+        try (BenchmarkedHuckCluster other = turns.start(() -> context.pausableCluster(script, nodes));
+                BenchmarkedHuckCluster own = turns.start(() -> context.pausableCluster(nodes))) {
             for (BenchmarkedHuckCluster cluster : List.of(other, own)) {
-                BASE.fill(cluster);
-                for (MeasuredLoad load : LOADS) {
-                    runLoad(cluster, load, context.seconds(WARM_UP_SECONDS));
-                }
+                turns.switchTo(cluster);
+                SetCommandLoad.BASE.fill(cluster);
             }
-            for (MeasuredLoad load : LOADS) {
-                Rounds ofOther = new Rounds(other);
-                Rounds ofOwn = new Rounds(own);
-                for (int round = 0; round < ROUNDS; round++) {
-                    for (Rounds next : round % 2 == 0 ? List.of(ofOther, ofOwn) : List.of(ofOwn, ofOther)) {
-                        next.measure(load, context.seconds(ROUND_SECONDS));
-                    }
-                }
-                String what = load.command().name() + ", pipeline " + load.pipeline();
-                findings.accept(ScenarioResult.of(what, ofOwn.rates().median(), "/s")
-                        .withBaseline(ofOther.rates().median())
-                        .atLeast(0.97));
-                findings.accept(ScenarioResult.of(
-                                "CPU time per " + what, ofOwn.cpuMicros().median(), "µs")
-                        .withBaseline(ofOther.cpuMicros().median()));
+            turns.warmUp(
+                    loads.stream().flatMap(load -> Stream.of(load.on(other), load.on(own))).toList(),
+                    context.plan().warmUp() / loads.size());
+            for (ComparedLoad load : loads) {
+                results.compare(turns, new Subject(load.toString(), "").rateAtLeast(0.97), load.on(own), load.on(other));
             }
         }
-    }
-
-    private static LoadResult runLoad(BenchmarkedHuckCluster cluster, MeasuredLoad load, double seconds)
-            throws IOException {
-        LoadSpec spec = new LoadSpec(
-                List.of(cluster.address()),
-                BASE.connections(),
-                load.pipeline(),
-                load.command(),
-                BASE.size(),
-                BASE.keys(),
-                false,
-                0,
-                seconds,
-                0,
-                null);
-        return LoadGenerator.run(spec, cluster.resourceMonitor());
     }
 }

@@ -1,5 +1,7 @@
 package dev.huck.bench.scenarios;
 
+import dev.huck.bench.compare.Alternation;
+import dev.huck.bench.compare.Ratio;
 import dev.huck.bench.report.BarChart;
 import dev.huck.bench.report.ReportSection;
 import dev.huck.bench.report.ReportSection.Target;
@@ -52,19 +54,23 @@ public enum ReportedScenario {
             context.keepLogs(logs);
         }
         ReportTable table = new ReportTable("what", "figure", "baseline", "ratio", "goal", "");
-        BarChart plot = new BarChart(title + ", commands per second");
+        BarChart plot = new BarChart(title + ": relative rate");
         List<Target> targets = new ArrayList<>();
         for (ScenarioResult result : results) {
             table.row(result.cells());
-            Double baseline = result.baseline();
-            if (baseline != null && result.unit().endsWith("/s")) {
-                plot.add(result.description(), subject, result.value(), true)
-                        .add(result.description(), result.baselineName(), baseline, false);
-                if (Double.isFinite(result.minGoal())) {
+            Ratio ratio = result.ratio();
+            if (ratio != null) {
+                if (result.unit().equals("/s") && ratio.hasInterval()) {
+                    plot.add(result.description(), subject, ratio, true)
+                            .add(result.description(), result.baselineName(), Ratio.ONE, false);
+                }
+                boolean isUpperLimit = Double.isFinite(result.maxGoal());
+                if (isUpperLimit || Double.isFinite(result.minGoal())) {
                     targets.add(new Target(
                             result.description() + ", against " + result.baselineName(),
-                            result.value() / baseline,
-                            result.minGoal()));
+                            ratio,
+                            isUpperLimit ? result.maxGoal() : result.minGoal(),
+                            isUpperLimit));
                 }
             }
         }
@@ -82,17 +88,20 @@ public enum ReportedScenario {
         if (this == KEYS) {
             return String.format(
                     Locale.ROOT,
-                    "%s to three nodes, in pipelines of 16, on %,d keys in random order. Each figure is measured once.",
+                    "%s to %s, in pipelines of 16, on %,d keys in random order. Huck and Redis then take a snapshot, get a"
+                            + " tenth as many overwrites, and restart in turn. The other figures are measured once.",
                     load,
+                    plan.isBrief() ? "one node" : "three nodes",
                     plan.manyKeys());
         }
         return String.format(
                 Locale.ROOT,
-                "%s, on 100,000 keys. After at least %.0f s of warm-up, the servers take turns of %.1f s. Figures are"
-                        + " medians of %d rounds. Every acknowledged write is synced.",
+                "%s, on 100,000 keys. Every acknowledged write is synced. %s Rounds: %d, each with %.0f s of warm-up, and"
+                        + " %.0f s of each load on each server.",
                 load,
+                Alternation.METHOD,
+                plan.rounds(),
                 plan.warmUp(),
-                plan.seconds(),
-                plan.rounds());
+                plan.seconds());
     }
 }

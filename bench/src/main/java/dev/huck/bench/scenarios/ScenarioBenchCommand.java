@@ -6,6 +6,7 @@ import dev.huck.bench.cluster.ClusterBenchOptions;
 import dev.huck.bench.cluster.NodeLauncher;
 import dev.huck.bench.report.ProjectPaths;
 import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
+import dev.huck.bench.scenarios.support.MeasurementPlan;
 import dev.huck.harness.ChildProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,43 +41,45 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         version = "huck-bench 0.1")
 public final class ScenarioBenchCommand implements Callable<Integer> {
-    private static final List<BenchmarkScenario> ALL = List.of(
-            new SetLatencyScenario(),
-            new SnapshotLatencyScenario(),
-            new PausedFollowerScenario(),
-            new NodeJoinScenario(),
-            new IdleClusterScenario(),
-            new IdleTickCostScenario(),
-            new MemoryUsageScenario(),
-            new StartupTimeScenario(),
-            new ManyConnectionsScenario(),
-            new IdleAndSlowClientsScenario(),
-            new MisbehavingClientsScenario(),
-            new TlsOverheadScenario(),
-            new FollowedClusterScenario(),
-            new SingleNodeScenario(),
-            new ThroughputScenario(),
-            new ManyKeysScenario(),
-            new LargeStateScenario(),
-            new RedisBenchmarkScenario(),
-            new ScriptCpuScenario(),
-            new CollectionMemoryScenario(),
-            new CompressionScenario(),
-            new ClusterSizeScenario(),
-            new OtherBuildScenario(),
-            new ManyGroupsScenario(),
-            new GroupChurnScenario(),
-            new ShardThroughputScenario(),
-            new ShardScriptsScenario(),
-            new ShardCapacityScenario(),
-            new ShardGrowthScenario());
+    private static List<BenchmarkScenario> all(OtherBuildScenario builds) {
+        return List.of(
+                new SetLatencyScenario(),
+                new SnapshotLatencyScenario(),
+                new PausedFollowerScenario(),
+                new NodeJoinScenario(),
+                new IdleClusterScenario(),
+                new IdleTickCostScenario(),
+                new MemoryUsageScenario(),
+                new StartupTimeScenario(),
+                new ManyConnectionsScenario(),
+                new IdleAndSlowClientsScenario(),
+                new MisbehavingClientsScenario(),
+                new TlsOverheadScenario(),
+                new FollowedClusterScenario(),
+                new SingleNodeScenario(),
+                new ThroughputScenario(),
+                new ManyKeysScenario(),
+                new LargeStateScenario(),
+                new RedisBenchmarkScenario(),
+                new ScriptCpuScenario(),
+                new CollectionMemoryScenario(),
+                new CompressionScenario(),
+                new ClusterSizeScenario(),
+                builds,
+                new ManyGroupsScenario(),
+                new GroupChurnScenario(),
+                new ShardThroughputScenario(),
+                new ShardScriptsScenario(),
+                new ShardCapacityScenario(),
+                new ShardGrowthScenario());
+    }
 
     /** The names of all scenarios, for the {@code --help} text. */
     static final class ScenarioNames extends ArrayList<String> {
         private static final long serialVersionUID = 1;
 
         ScenarioNames() {
-            super(ALL.stream().map(BenchmarkScenario::name).toList());
+            super(all(new OtherBuildScenario()).stream().map(BenchmarkScenario::name).toList());
         }
     }
 
@@ -94,10 +98,22 @@ public final class ScenarioBenchCommand implements Callable<Integer> {
     private boolean quick;
 
     @Option(
-            names = "--baseline",
-            paramLabel = "FILE",
-            description = "the launcher of another build, with which the scenario 'builds' compares")
-    private @Nullable Path baseline;
+            names = "--rounds",
+            paramLabel = "N",
+            description = "rounds with new clusters, where clusters take turns (default: 3; quick: 1)")
+    private @Nullable Integer rounds;
+
+    @Option(names = "--settling", paramLabel = "S", description = "warm-up of each such cluster (default: 30; quick: 6)")
+    private @Nullable Integer settling;
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "S",
+            description = "measured time of each load on each such cluster, four slices a second (default: 8; quick: 3)")
+    private @Nullable Integer seconds;
+
+    @Mixin
+    private OtherBuildScenario builds = new OtherBuildScenario();
 
     @Mixin
     private ClusterBenchOptions setup = new ClusterBenchOptions();
@@ -111,11 +127,13 @@ public final class ScenarioBenchCommand implements Callable<Integer> {
                         "no scenario '" + name + "'; choose from " + String.join(", ", new ScenarioNames()));
             }
         }
+        MeasurementPlan plan = plan();
         NodeLauncher launcher = setup.launcher();
         try (ScratchFolder scratch = setup.scratch();
                 ChildProcesses children = new ChildProcesses(scratch)) {
             Map<String, String> about = setup.describeEnvironment(launcher, scratch);
             about.put("run", quick ? "quick" : "standard");
+            Path baseline = builds.baseline();
             if (baseline != null) {
                 about.put("baseline build", baseline.toString());
             }
@@ -123,19 +141,33 @@ public final class ScenarioBenchCommand implements Callable<Integer> {
                     .resolve(about.getOrDefault("commit", BenchmarkHost.UNKNOWN))
                     .resolve("scenarios.md");
             ScenarioReport findings = new ScenarioReport(file, about);
-            for (BenchmarkScenario scenario : ALL) {
+            for (BenchmarkScenario scenario : all(builds)) {
                 if (only.contains(scenario.name())) {
                     try (ScratchFolder own = new ScratchFolder(scratch.folder().resolve(scenario.name()))) {
                         BenchmarkHost.sync(own.folder());
                         findings.runScenario(
                                 scenario,
                                 new BenchmarkScenarioContext(children, launcher, own.folder(), quick)
-                                        .withBaseline(baseline));
+                                        .withPlan(plan));
                     }
                 }
             }
             System.err.println("written to " + file);
             return findings.hasFailures() ? 1 : 0;
         }
+    }
+
+    private MeasurementPlan plan() {
+        if (Stream.of(rounds, settling, seconds, builds.nodes()).anyMatch(value -> value != null && value < 1)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--rounds, --settling, --seconds and --nodes must be at least 1");
+        }
+        MeasurementPlan usual = quick ? MeasurementPlan.QUICK : MeasurementPlan.STANDARD;
+        return new MeasurementPlan(
+                rounds != null ? rounds : usual.rounds(),
+                settling != null ? settling : usual.warmUp(),
+                seconds != null ? seconds : usual.seconds(),
+                usual.manyKeys(),
+                false);
     }
 }

@@ -1,6 +1,10 @@
 package dev.huck.bench.scenarios;
 
+import dev.huck.bench.compare.Comparison;
+import dev.huck.bench.compare.Ratio;
+import dev.huck.bench.compare.Slice;
 import java.util.Locale;
+import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param baseline the comparison value from the same run; null if there is none
  * @param baselineName what the baseline is; empty if the description says so
+ * @param ratio the ratio to the baseline; null if there is none
  * @param minGoal the lower goal for the ratio to the baseline, or for the value itself without a baseline; negative
  *     infinity if there is no lower goal
  * @param maxGoal the upper goal for the ratio or the value; infinite if there is no upper goal
@@ -18,13 +23,21 @@ record ScenarioResult(
         String unit,
         @Nullable Double baseline,
         String baselineName,
+        @Nullable Ratio ratio,
         double minGoal,
         double maxGoal) {
 
     /** Creates a result without a baseline or goal. */
     static ScenarioResult of(String description, double value, String unit) {
         return new ScenarioResult(
-                description, value, unit, null, "", Double.NEGATIVE_INFINITY, Double.POSITIVE_INFINITY);
+                description, value, unit, null, "", null, Double.NEGATIVE_INFINITY, Double.POSITIVE_INFINITY);
+    }
+
+    /** Creates a result without a goal from one figure of a comparison. */
+    static ScenarioResult of(
+            String description, Comparison compared, ToDoubleFunction<Slice> figure, String unit, String baselineName) {
+        return of(description, figure.applyAsDouble(compared.subject()), unit)
+                .withBaseline(baselineName, figure.applyAsDouble(compared.baseline()), compared.ratio(figure));
     }
 
     ScenarioResult withBaseline(double other) {
@@ -32,15 +45,19 @@ record ScenarioResult(
     }
 
     ScenarioResult withBaseline(String name, double other) {
-        return new ScenarioResult(description, value, unit, other, name, minGoal, maxGoal);
+        return withBaseline(name, other, new Ratio(value / other, 0, 0));
+    }
+
+    ScenarioResult withBaseline(String name, double other, Ratio measured) {
+        return new ScenarioResult(description, value, unit, other, name, measured, minGoal, maxGoal);
     }
 
     ScenarioResult atLeast(double goal) {
-        return new ScenarioResult(description, value, unit, baseline, baselineName, goal, maxGoal);
+        return new ScenarioResult(description, value, unit, baseline, baselineName, ratio, goal, maxGoal);
     }
 
     ScenarioResult atMost(double goal) {
-        return new ScenarioResult(description, value, unit, baseline, baselineName, minGoal, goal);
+        return new ScenarioResult(description, value, unit, baseline, baselineName, ratio, minGoal, goal);
     }
 
     /** Returns the cells of this result's table row that follow the scenario's name. */
@@ -52,15 +69,17 @@ record ScenarioResult(
                     ? ""
                     : (number(baseline) + " " + unit).strip()
                             + (baselineName.isEmpty() ? "" : " (" + baselineName + ")"),
-            baseline == null ? "" : String.format(Locale.ROOT, "%.2f", value / baseline),
+            ratio == null ? "" : ratio.toString(),
             goal(),
-            goal().isEmpty() ? "" : isReached() ? "reached" : "missed"
+            goal().isEmpty() ? "" : verdict()
         };
     }
 
-    private boolean isReached() {
-        double judged = baseline == null ? value : value / baseline;
-        return judged >= minGoal && judged <= maxGoal;
+    private String verdict() {
+        if (ratio != null) {
+            return ratio.verdict(minGoal, maxGoal);
+        }
+        return value >= minGoal && value <= maxGoal ? "reached" : "missed";
     }
 
     private String goal() {

@@ -3,21 +3,27 @@ package dev.huck.bench.scenarios;
 import dev.huck.bench.cluster.BenchmarkedHuckCluster;
 import dev.huck.bench.cluster.RedisBaselineServer;
 import dev.huck.bench.cluster.ServerUnderTest;
-import dev.huck.bench.load.ResourceMonitor;
+import dev.huck.bench.compare.Alternation;
+import dev.huck.bench.compare.Candidate;
+import dev.huck.bench.compare.Pausable;
+import dev.huck.bench.load.LoadGenerator;
+import dev.huck.bench.load.OneShotClient;
 import dev.huck.bench.load.protocol.LoadOperationMix;
+import dev.huck.bench.load.protocol.LoadProtocol;
+import dev.huck.bench.load.protocol.RespCommandProtocol;
+import dev.huck.bench.scenarios.ScenarioComparisons.Subject;
 import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
-import dev.huck.bench.scenarios.support.ExternalPrograms;
-import dev.huck.bench.scenarios.support.RepeatedMeasurements;
+import dev.huck.bench.scenarios.support.SetCommandLoad;
 import java.io.IOException;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.SplittableRandom;
 
 /**
  * Measures the CPU time for each call of typical scripts, with pipelines of 16, alternating between one Huck node and
  * redis-server. Every further node of a cluster runs each script too.
  */
-final class ScriptCpuScenario implements BenchmarkScenario {
-    private static final int ROUNDS = 3;
+final class ScriptCpuScenario implements ComparingScenario {
+    private static final SetCommandLoad CLIENTS = SetCommandLoad.BASE.withKeys(10_000);
 
     /** A script, and the goal for its ratio to Redis. */
     private record MeasuredScript(String name, double goal, String source) {}
@@ -62,32 +68,32 @@ final class ScriptCpuScenario implements BenchmarkScenario {
     }
 
     @Override
-    public void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
-        long calls = (long) context.seconds(500_000);
-        try (RedisBaselineServer redis = context.redis();
-                BenchmarkedHuckCluster huck = context.cluster(1)) {
+    public void runRound(BenchmarkScenarioContext context, Alternation turns, ScenarioComparisons results)
+            throws IOException {
+        try (RedisBaselineServer redis = turns.start(context::redis);
+                BenchmarkedHuckCluster huck = turns.start(() -> context.pausableCluster(1))) {
             for (MeasuredScript script : SCRIPTS) {
-                micros(huck, script, 3 * calls); // Warms up the JIT compiler.
-                RepeatedMeasurements ofHuck = new RepeatedMeasurements();
-                RepeatedMeasurements ofRedis = new RepeatedMeasurements();
-                for (int i = 0; i < ROUNDS; i++) {
-                    ofRedis.add(micros(redis, script, calls));
-                    ofHuck.add(micros(huck, script, calls));
-                }
-                findings.accept(ScenarioResult.of(script.name() + ", CPU time for a call", ofHuck.median(), "µs")
-                        .withBaseline(ofRedis.median())
-                        .atMost(script.goal()));
+                Candidate onRedis = calls(turns, redis, script);
+                Candidate onHuck = calls(turns, huck, script);
+                turns.warmUp(List.of(onHuck), context.plan().warmUp() / 2);
+                results.compare(turns, new Subject(script.name(), "Redis").cpuAtMost(script.goal()), onHuck, onRedis);
             }
         }
     }
 
-    private static double micros(ServerUnderTest server, MeasuredScript script, long calls) throws IOException {
-        ExternalPrograms.redis("redis-cli", server, null, "flushall");
-        String sha = ExternalPrograms.redis("redis-cli", server, null, "script", "load", script.source());
-        String arguments = "-q -P 16 -r 10000 -n " + calls + " evalsha " + sha.strip() + " 1 key:__rand_int__ 60 100";
-        ResourceMonitor monitor = server.resourceMonitor();
-        monitor.begin();
-        ExternalPrograms.redis("redis-benchmark", server, null, arguments.split(" "));
-        return monitor.end(calls).serverMicros();
+    /** Empties a server, loads a script into it, and returns the load that calls the script. */
+    private static <T extends ServerUnderTest & Pausable> Candidate calls(
+            Alternation turns, T server, MeasuredScript script) throws IOException {
+        turns.switchTo(server);
+        String address = server.address();
+        OneShotClient.call(address, "FLUSHALL");
+        String sha = OneShotClient.call(address, "SCRIPT", "LOAD", script.source()).get(0);
+        SplittableRandom random = new SplittableRandom();
+        LoadProtocol calls = RespCommandProtocol.of(
+                () -> random.nextLong(CLIENTS.keys()), "EVALSHA", sha, "1", "key:" + RespCommandProtocol.NUMBER, "60", "100");
+        return new Candidate(
+                server,
+                seconds -> LoadGenerator.run(CLIENTS.spec(List.of(address), seconds), calls, server.resourceMonitor())
+                        .slice());
     }
 }

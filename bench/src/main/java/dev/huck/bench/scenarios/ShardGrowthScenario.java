@@ -5,7 +5,6 @@ import dev.huck.bench.load.LoadGenerator;
 import dev.huck.bench.load.LoadResult;
 import dev.huck.bench.load.LoadSpec;
 import dev.huck.bench.load.ResourceMonitor;
-import dev.huck.bench.scenarios.support.AlternatingLoads;
 import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
 import dev.huck.bench.scenarios.support.SetCommandLoad;
 import dev.huck.bench.scenarios.support.ShardLayout;
@@ -21,8 +20,7 @@ import java.util.function.Consumer;
 final class ShardGrowthScenario implements BenchmarkScenario {
     private static final SetCommandLoad SETS = SetCommandLoad.BASE;
     private static final int SHARDS = 6;
-    private static final int ROUNDS = 3;
-    private static final double ROUND_SECONDS = 1;
+    private static final double FULL_LOAD_SECONDS = 3;
     private static final double WARM_UP_SECONDS = 12;
     private static final double UNDISTURBED_SECONDS = 3;
 
@@ -37,12 +35,8 @@ final class ShardGrowthScenario implements BenchmarkScenario {
             ShardLayout layout = new ShardLayout(cluster, SHARDS);
             layout.awaitSettled();
             List<String> targets = cluster.addresses();
-            AlternatingLoads.Load full =
-                    seconds -> LoadGenerator.run(SETS.spec(targets, seconds), cluster.resourceMonitor());
-            full.runRetrying(context.seconds(WARM_UP_SECONDS));
-            double rate = AlternatingLoads.measure(ROUNDS, context.seconds(ROUND_SECONDS), List.of(full))
-                    .get(0)
-                    .rate();
+            fullRate(cluster, context.seconds(WARM_UP_SECONDS));
+            double rate = fullRate(cluster, context.seconds(FULL_LOAD_SECONDS));
             SetCommandLoad half = SETS.withRate(rate / 2);
             LoadResult before = LoadGenerator.runUntil(
                     half.spec(targets, context.seconds(UNDISTURBED_SECONDS)), () -> false, cluster.resourceMonitor());
@@ -95,5 +89,11 @@ final class ShardGrowthScenario implements BenchmarkScenario {
         findings.accept(
                 ScenarioResult.of("99th percentile meanwhile", during.latency().p99() / 1e3, "ms")
                         .withBaseline(before.latency().p99() / 1e3));
+    }
+
+    private static double fullRate(BenchmarkedHuckCluster cluster, double seconds) throws IOException {
+        LoadSpec load = SETS.spec(cluster.addresses(), seconds);
+        return Await.retrying("load without errors", () -> LoadGenerator.run(load, cluster.resourceMonitor()))
+                .perSecond();
     }
 }

@@ -1,23 +1,22 @@
 package dev.huck.bench.scenarios;
 
 import dev.huck.bench.cluster.BenchmarkedHuckCluster;
+import dev.huck.bench.compare.Alternation;
+import dev.huck.bench.compare.Candidate;
 import dev.huck.bench.load.LoadGenerator;
 import dev.huck.bench.load.protocol.LoadProtocol;
 import dev.huck.bench.load.protocol.RespCommandProtocol;
-import dev.huck.bench.scenarios.support.AlternatingLoads;
+import dev.huck.bench.scenarios.ScenarioComparisons.Subject;
 import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
 import dev.huck.bench.scenarios.support.SetCommandLoad;
 import dev.huck.bench.scenarios.support.ShardLayout;
 import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.function.Consumer;
 
 /** Compares two shards on one node with one shard, under scripts that keep the processor busy. */
-final class ShardScriptsScenario implements BenchmarkScenario {
+final class ShardScriptsScenario implements ComparingScenario {
     private static final SetCommandLoad CLIENTS = SetCommandLoad.BASE.withConnections(16, 4);
-    private static final int ROUNDS = 5;
-    private static final double ROUND_SECONDS = 0.8;
     private static final double WARM_UP_SECONDS = 5;
     private static final String SCRIPT =
             """
@@ -31,29 +30,26 @@ final class ShardScriptsScenario implements BenchmarkScenario {
     }
 
     @Override
-    public void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
-        try (BenchmarkedHuckCluster one = context.cluster(1, "--shards", "1");
-                BenchmarkedHuckCluster two = context.cluster(1, "--shards", "2")) {
+    public void runRound(BenchmarkScenarioContext context, Alternation turns, ScenarioComparisons results)
+            throws IOException {
+        try (BenchmarkedHuckCluster one = turns.start(() -> context.pausableCluster(1, "--shards", "1"))) {
             new ShardLayout(one, 1).awaitSettled();
-            new ShardLayout(two, 2).awaitSettled();
-            List<AlternatingLoads.Load> loads = List.of(scripts(one), scripts(two));
-            AlternatingLoads.measure(1, context.seconds(WARM_UP_SECONDS), loads);
-            List<AlternatingLoads.Medians> medians =
-                    AlternatingLoads.measure(ROUNDS, context.seconds(ROUND_SECONDS), loads);
-            findings.accept(ScenarioResult.of(
-                            "busy scripts, two shards against one",
-                            medians.get(1).rate(),
-                            "/s")
-                    .withBaseline(medians.get(0).rate())
-                    .atLeast(1.6));
+            try (BenchmarkedHuckCluster two = turns.start(() -> context.pausableCluster(1, "--shards", "2"))) {
+                new ShardLayout(two, 2).awaitSettled();
+                turns.warmUp(List.of(scripts(one), scripts(two)), context.seconds(WARM_UP_SECONDS));
+                results.compare(
+                        turns, new Subject("busy scripts, two shards", "one shard").rateAtLeast(1.6), scripts(two), scripts(one));
+            }
         }
     }
 
-    private static AlternatingLoads.Load scripts(BenchmarkedHuckCluster cluster) {
+    private static Candidate scripts(BenchmarkedHuckCluster cluster) {
         SplittableRandom random = new SplittableRandom();
         LoadProtocol calls = RespCommandProtocol.of(
                 () -> random.nextLong(CLIENTS.keys()), "EVAL", SCRIPT, "1", "sum:" + RespCommandProtocol.NUMBER);
-        return seconds ->
-                LoadGenerator.run(CLIENTS.spec(cluster.addresses(), seconds), calls, cluster.resourceMonitor());
+        return new Candidate(
+                cluster,
+                seconds -> LoadGenerator.run(CLIENTS.spec(cluster.addresses(), seconds), calls, cluster.resourceMonitor())
+                        .slice());
     }
 }

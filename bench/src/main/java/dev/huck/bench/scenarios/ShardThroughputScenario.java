@@ -2,10 +2,14 @@ package dev.huck.bench.scenarios;
 
 import dev.huck.bench.cluster.BenchmarkedHuckCluster;
 import dev.huck.bench.cluster.HuckNodeProcess;
+import dev.huck.bench.compare.Alternation;
+import dev.huck.bench.compare.Candidate;
+import dev.huck.bench.compare.Slice;
 import dev.huck.bench.load.LoadGenerator;
+import dev.huck.bench.load.protocol.LoadOperationMix;
 import dev.huck.bench.load.protocol.LoadProtocol;
 import dev.huck.bench.load.protocol.PerTargetProtocol;
-import dev.huck.bench.scenarios.support.AlternatingLoads;
+import dev.huck.bench.scenarios.ScenarioComparisons.Subject;
 import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
 import dev.huck.bench.scenarios.support.SetCommandLoad;
 import dev.huck.bench.scenarios.support.ShardLayout;
@@ -13,10 +17,15 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Compares three shards, at both ports, with one group. Then optionally uses the warm clusters to measure the {@link ShardCosts}. */
-final class ShardThroughputScenario implements BenchmarkScenario {
+/** Compares three shards, at both ports, with one group. Then optionally measures the {@link ShardCosts}. */
+final class ShardThroughputScenario implements ComparingScenario {
     private static final SetCommandLoad SETS = SetCommandLoad.BASE;
     private static final int SHARDS = 3;
+
+    /** The election timeout covers only one turn of the other cluster, because a move of a leader may wait for it. */
+    private static final String[] SHARDED = {
+        "--shards", "" + SHARDS, "--election-timeout-min", "6s", "--election-timeout-max", "7s"
+    };
 
     @Override
     public String name() {
@@ -24,57 +33,48 @@ final class ShardThroughputScenario implements BenchmarkScenario {
     }
 
     @Override
-    public void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
-        try (BenchmarkedHuckCluster plain = context.cluster(3)) {
-            try (BenchmarkedHuckCluster sharded = context.cluster(3, "--shards", "" + SHARDS)) {
-                ShardLayout layout = new ShardLayout(sharded, SHARDS);
-                layout.awaitSettled();
-                List<LoadProtocol> sets = layout.setsByShard(SETS);
-                compare(context, plain, layout, new PerTargetProtocol(sets), findings);
-                if (context.plan().isBrief()) {
-                    return;
-                }
-                ShardCosts.measureCommands(context, layout, sets.get(0), findings);
-            }
-            ShardCosts.measureIdleMembers(context, plain, findings);
+    public void runRound(BenchmarkScenarioContext context, Alternation turns, ScenarioComparisons results)
+            throws IOException {
+        try (BenchmarkedHuckCluster plain = turns.start(() -> context.pausableCluster(3));
+                BenchmarkedHuckCluster sharded = turns.start(() -> context.cluster(3, SHARDED))) {
+            ShardLayout layout = new ShardLayout(sharded, SHARDS);
+            layout.awaitSettled();
+            LoadProtocol sets = new PerTargetProtocol(layout.setsByShard(SETS));
+            // If a shard's leader changes, the load fails with MOVED.
+            List<String> leaders = layout.leaders().stream().map(HuckNodeProcess::clusterAddress).toList();
+            Candidate oneGroup = new ComparedLoad(LoadOperationMix.SET, SETS.pipeline()).on(plain);
+            Candidate clusterPort = new Candidate(
+                    sharded,
+                    seconds -> LoadGenerator.run(SETS.spec(leaders, seconds), sets, sharded.resourceMonitor()).slice());
+            Candidate usualPort = new Candidate(
+                    sharded,
+                    seconds -> LoadGenerator.run(SETS.spec(sharded.addresses(), seconds), sharded.resourceMonitor())
+                            .slice());
+            turns.warmUp(List.of(oneGroup, clusterPort, oneGroup, usualPort), context.plan().warmUp() / 2);
+            List<List<Slice>> slices = turns.measure(List.of(oneGroup, clusterPort, usualPort), context.plan().seconds());
+            results.add(
+                    new Subject("three shards, cluster port", "one group").rateAtLeast(0.8), slices.get(1), slices.get(0));
+            results.add(
+                    new Subject("three shards, usual port", "one group").rateAtLeast(0.55), slices.get(2), slices.get(0));
         }
     }
 
-    private static void compare(
-            BenchmarkScenarioContext context,
-            BenchmarkedHuckCluster plain,
-            ShardLayout layout,
-            LoadProtocol sets,
-            Consumer<ScenarioResult> findings)
-            throws IOException {
-        BenchmarkedHuckCluster sharded = layout.cluster();
-        AlternatingLoads.Load oneGroup =
-                seconds -> LoadGenerator.run(SETS.spec(List.of(plain.address()), seconds), plain.resourceMonitor());
-        AlternatingLoads.Load clusterPort = seconds -> {
-            List<String> leaders = layout.leaders().stream()
-                    .map(HuckNodeProcess::clusterAddress)
-                    .toList();
-            return LoadGenerator.run(SETS.spec(leaders, seconds), sets, sharded.resourceMonitor());
-        };
-        AlternatingLoads.Load usualPort =
-                seconds -> LoadGenerator.run(SETS.spec(sharded.addresses(), seconds), sharded.resourceMonitor());
-        List<AlternatingLoads.Load> loads = List.of(oneGroup, clusterPort, usualPort);
-        AlternatingLoads.measure(2, context.plan().warmUp() / 2, loads);
-        List<AlternatingLoads.Medians> medians =
-                AlternatingLoads.measure(context.plan().rounds(), context.plan().seconds(), loads);
-        findings.accept(
-                ScenarioResult.of("three shards, cluster port", medians.get(1).rate(), "SET/s")
-                        .withBaseline("one group", medians.get(0).rate())
-                        .atLeast(0.8));
-        findings.accept(
-                ScenarioResult.of("three shards, usual port", medians.get(2).rate(), "SET/s")
-                        .withBaseline("one group", medians.get(0).rate())
-                        .atLeast(0.55));
-        findings.accept(ScenarioResult.of(
-                        "CPU time per SET, cluster port", medians.get(1).cpuMicros(), "µs")
-                .withBaseline("one group", medians.get(0).cpuMicros()));
-        findings.accept(
-                ScenarioResult.of("CPU time per SET, usual port", medians.get(2).cpuMicros(), "µs")
-                        .withBaseline("one group", medians.get(0).cpuMicros()));
+    @Override
+    public void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
+        ComparingScenario.super.run(context, findings);
+        if (context.plan().isBrief()) {
+            return;
+        }
+        // The cost of an idle member depends on the election timeout, so these clusters have the default.
+        try (BenchmarkedHuckCluster sharded = context.cluster(3, "--shards", "" + SHARDS)) {
+            ShardLayout layout = new ShardLayout(sharded, SHARDS);
+            layout.awaitSettled();
+            SETS.warmUp(sharded, context.plan().warmUp());
+            ShardCosts.measureCommands(context, layout, layout.setsByShard(SETS).get(0), findings);
+        }
+        try (BenchmarkedHuckCluster plain = context.cluster(3)) {
+            SETS.warmUp(plain, context.plan().warmUp());
+            ShardCosts.measureIdleMembers(context, plain, findings);
+        }
     }
 }

@@ -7,25 +7,30 @@ import static dev.huck.bench.load.protocol.LoadOperationMix.ZADD;
 
 import dev.huck.bench.cluster.BenchmarkedHuckCluster;
 import dev.huck.bench.cluster.RedisBaselineServer;
+import dev.huck.bench.compare.Alternation;
+import dev.huck.bench.load.protocol.LoadOperationMix;
+import dev.huck.bench.scenarios.ScenarioComparisons.Subject;
 import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
-import dev.huck.bench.scenarios.support.MeasurementPlan;
 import dev.huck.bench.scenarios.support.SetCommandLoad;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
-/** Compares one node with one redis-server that syncs every write. The servers take turns. */
-final class SingleNodeScenario implements BenchmarkScenario {
-    private static final List<ComparedLoad> LOADS = List.of(
-            new ComparedLoad("one node: SET", SET, 1, 1),
-            new ComparedLoad("one node: SET", SET, 16, 1.3),
-            new ComparedLoad("one node: GET", GET, 1, 0.9),
-            new ComparedLoad("one node: GET", GET, 16, 0.9));
+/** Compares one node with one redis-server that syncs every write. */
+final class SingleNodeScenario implements ComparingScenario {
+    private record Row(ComparedLoad load, Subject subject) {
+        Row(String name, LoadOperationMix command, int pipeline, double goal) {
+            this(
+                    new ComparedLoad(command, pipeline),
+                    new Subject("one node: " + name + ", pipeline " + pipeline, "one Redis").rateAtLeast(goal));
+        }
+    }
 
-    private static final List<ComparedLoad> OPTIONAL_LOADS = List.of(
-            new ComparedLoad("one node: ZADD into one set", ZADD, 16, ComparedLoad.NO_GOAL),
-            new ComparedLoad("one node: a rate limiter by EVAL", RATE_LIMITER, 16, ComparedLoad.NO_GOAL));
+    private static final List<Row> ROWS = List.of(
+            new Row("SET", SET, 1, 1), new Row("SET", SET, 16, 1.2), new Row("GET", GET, 1, 1), new Row("GET", GET, 16, 1));
+    private static final List<Row> OPTIONAL_ROWS = List.of(
+            new Row("ZADD into one set", ZADD, 16, Double.NEGATIVE_INFINITY),
+            new Row("a rate limiter by EVAL", RATE_LIMITER, 16, Double.NEGATIVE_INFINITY));
 
     @Override
     public String name() {
@@ -33,19 +38,20 @@ final class SingleNodeScenario implements BenchmarkScenario {
     }
 
     @Override
-    public void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
-        MeasurementPlan plan = context.plan();
-        List<ComparedLoad> loads = new ArrayList<>(LOADS);
-        if (!plan.isBrief()) {
-            loads.addAll(OPTIONAL_LOADS);
+    public void runRound(BenchmarkScenarioContext context, Alternation turns, ScenarioComparisons results)
+            throws IOException {
+        List<Row> rows = new ArrayList<>(ROWS);
+        if (!context.plan().isBrief()) {
+            rows.addAll(OPTIONAL_ROWS);
         }
-        try (RedisBaselineServer redis = context.redis();
-                BenchmarkedHuckCluster huck = context.cluster(1)) {
-            SetCommandLoad.BASE.fill(redis);
+        try (RedisBaselineServer redis = turns.start(context::redis);
+                BenchmarkedHuckCluster huck = turns.start(() -> context.pausableCluster(1))) {
             SetCommandLoad.BASE.fill(huck);
-            ComparedLoad.warmUp(loads.stream().map(load -> load.on(huck)).toList(), plan.warmUp());
-            for (ComparedLoad load : loads) {
-                load.compare(plan, load.on(huck), "one Redis", load.on(redis), findings);
+            turns.switchTo(redis);
+            SetCommandLoad.BASE.fill(redis);
+            turns.warmUp(rows.stream().map(row -> row.load.on(huck)).toList(), context.plan().warmUp() / rows.size());
+            for (Row row : rows) {
+                results.compare(turns, row.subject, row.load.on(huck), row.load.on(redis));
             }
         }
     }

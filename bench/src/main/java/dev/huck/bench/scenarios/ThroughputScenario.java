@@ -8,34 +8,27 @@ import static dev.huck.bench.load.protocol.LoadOperationMix.SET_WAITAOF;
 import dev.huck.bench.cluster.BenchmarkedHuckCluster;
 import dev.huck.bench.cluster.ReplicatedRedisServers;
 import dev.huck.bench.cluster.ServerUnderTest;
-import dev.huck.bench.scenarios.support.AlternatingLoads;
+import dev.huck.bench.compare.Alternation;
+import dev.huck.bench.compare.Slice;
+import dev.huck.bench.scenarios.ScenarioComparisons.Subject;
 import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
 import dev.huck.bench.scenarios.support.MeasurementPlan;
-import dev.huck.bench.scenarios.support.RepeatedMeasurements;
 import dev.huck.bench.scenarios.support.SetCommandLoad;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Compares three nodes with a redis-server that has two replicas and answers {@code WAITAOF}, and a new cluster's first
- * SETs with its warm rate. Then compares pipelined SETs through a follower, and optionally GETs, with the same loads at
+ * SETs with its warm rate. Also compares pipelined SETs through a follower, and optionally GETs, with the same loads at
  * the leader.
  */
-final class ThroughputScenario implements BenchmarkScenario {
+final class ThroughputScenario implements ComparingScenario {
     private static final SetCommandLoad BASE = SetCommandLoad.BASE;
     private static final long FIRST_SETS = 40_000;
-    private static final String REDIS = "Redis with replicas and WAITAOF";
-
-    private static final ComparedLoad UNPIPELINED = new ComparedLoad("three nodes: SET", SET, 1, 2.5);
-    private static final ComparedLoad PIPELINED = new ComparedLoad("three nodes: SET", SET, 16, 2);
-
-    private static final ComparedLoad FORWARDED = new ComparedLoad("SET through a follower", SET, 16, 0.85);
-    private static final List<ComparedLoad> THROUGH_A_FOLLOWER = List.of(
-            FORWARDED,
-            new ComparedLoad("GET through a follower", GET, 16, ComparedLoad.NO_GOAL),
-            new ComparedLoad("SET and GET in turn through a follower", MIXED, 16, ComparedLoad.NO_GOAL));
+    private static final ComparedLoad UNPIPELINED = new ComparedLoad(SET, 1);
+    private static final ComparedLoad PIPELINED = new ComparedLoad(SET, 16);
+    private static final List<ComparedLoad> THROUGH_A_FOLLOWER =
+            List.of(PIPELINED, new ComparedLoad(GET, 16), new ComparedLoad(MIXED, 16));
 
     @Override
     public String name() {
@@ -43,59 +36,58 @@ final class ThroughputScenario implements BenchmarkScenario {
     }
 
     @Override
-    public void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
-        MeasurementPlan plan = context.plan();
-        try (ReplicatedRedisServers redis = context.replicatedRedis()) {
+    public void runRound(BenchmarkScenarioContext context, Alternation turns, ScenarioComparisons results)
+            throws IOException {
+        try (ReplicatedRedisServers redis = turns.start(context::replicatedRedis)) {
             BASE.fill(redis);
-            firstSets(redis); // Warms up the load generator, which would otherwise slow down the first new cluster.
-            RepeatedMeasurements firstSets = new RepeatedMeasurements();
-            for (int round = 1; round < plan.rounds(); round++) {
-                try (BenchmarkedHuckCluster huck = context.cluster(3)) {
-                    firstSets.add(firstSets(huck));
-                }
-            }
-            try (BenchmarkedHuckCluster huck = context.cluster(3)) {
-                firstSets.add(firstSets(huck));
+            firstSets(redis); // Warms up the load generator, which would otherwise slow down the new cluster.
+            try (BenchmarkedHuckCluster huck = turns.start(() -> context.pausableCluster(3))) {
+                Slice first = firstSets(huck);
                 BASE.fill(huck);
-                ComparedLoad.warmUp(List.of(PIPELINED.on(huck), UNPIPELINED.on(huck)), plan.warmUp());
-                double warm = compare(plan, UNPIPELINED, huck, redis, findings);
-                compare(plan, PIPELINED, huck, redis, findings);
-                findings.accept(
-                        ScenarioResult.of("a new cluster's first 40,000 SETs, pipeline 1", firstSets.median(), "/s")
-                                .withBaseline("its warm rate", warm)
-                                .atLeast(0.6));
-                compareFollower(plan, huck, findings);
+                turns.warmUp(List.of(PIPELINED.on(huck), UNPIPELINED.on(huck)), context.plan().warmUp() / 2);
+                Slice warm = compare(turns, UNPIPELINED, huck, redis, results);
+                compare(turns, PIPELINED, huck, redis, results);
+                results.add(
+                        new Subject("a new cluster's first 40,000 SETs, pipeline 1", "its warm rate").rateAtLeast(0.6),
+                        List.of(first),
+                        List.of(warm));
+                compareFollower(context.plan(), turns, huck, results);
             }
         }
     }
 
-    private static double firstSets(ServerUnderTest server) throws IOException {
-        return BASE.withConnections(BASE.connections(), 1)
-                .withKeys(FIRST_SETS)
-                .setEachKey(server)
-                .perSecond();
+    private static Slice firstSets(ServerUnderTest server) throws IOException {
+        return BASE.withConnections(BASE.connections(), 1).withKeys(FIRST_SETS).setEachKey(server).slice();
     }
 
-    private static double compare(
-            MeasurementPlan plan,
+    private static Slice compare(
+            Alternation turns,
             ComparedLoad load,
-            ServerUnderTest huck,
-            ServerUnderTest redis,
-            Consumer<ScenarioResult> findings)
+            BenchmarkedHuckCluster huck,
+            ReplicatedRedisServers redis,
+            ScenarioComparisons results)
             throws IOException {
-        return load.compare(
-                plan, load.on(huck), REDIS, load.withCommand(SET_WAITAOF).on(redis), findings);
+        return results.compare(
+                turns,
+                new Subject("three nodes: " + load, "Redis with replicas and WAITAOF").rateAtLeast(2),
+                load.on(huck),
+                new ComparedLoad(SET_WAITAOF, load.pipeline()).on(redis));
     }
 
     private static void compareFollower(
-            MeasurementPlan plan, BenchmarkedHuckCluster huck, Consumer<ScenarioResult> findings) throws IOException {
+            MeasurementPlan plan, Alternation turns, BenchmarkedHuckCluster huck, ScenarioComparisons results)
+            throws IOException {
+        turns.switchTo(huck);
         String follower = huck.follower().address();
-        List<ComparedLoad> loads = plan.isBrief() ? List.of(FORWARDED) : THROUGH_A_FOLLOWER;
-        List<AlternatingLoads.Load> all = new ArrayList<>();
-        loads.forEach(load -> all.addAll(List.of(load.on(huck, follower), load.on(huck))));
-        ComparedLoad.warmUp(all, plan.warmUp());
+        List<ComparedLoad> loads = plan.isBrief() ? List.of(PIPELINED) : THROUGH_A_FOLLOWER;
+        turns.warmUp(loads.stream().map(load -> load.on(huck, follower)).toList(), plan.warmUp() / 2);
         for (ComparedLoad load : loads) {
-            load.compare(plan, load.on(huck, follower), "the leader", load.on(huck), findings);
+            Subject subject = new Subject("through a follower: " + load, "the leader");
+            results.compare(
+                    turns,
+                    load.equals(PIPELINED) ? subject.rateAtLeast(0.85) : subject,
+                    load.on(huck, follower),
+                    load.on(huck));
         }
     }
 }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class LoadGeneratorTest {
     private static final long STALL_MILLIS = 600;
 
-    /** A run fails if it receives no reply, so it must last longer than the pauses of a busy host. */
+    /** A run lasts longer than the pauses of a busy host. */
     private static final double SECONDS = 1.5;
 
     @Test

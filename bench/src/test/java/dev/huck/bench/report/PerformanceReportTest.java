@@ -3,6 +3,7 @@ package dev.huck.bench.report;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.bench.compare.Ratio;
 import dev.huck.bench.report.ReportSection.Target;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +24,7 @@ class PerformanceReportTest {
         String text = save("first", "17", 2.5);
 
         assertFalse(text.contains("1.50"), text);
-        assertTrue(text.contains("| first | 2.50 | 2.0 | reached |\n| second | 3.00 | 2.0 | reached |"), text);
+        assertTrue(text.contains("| first | 2.50 | ≥ 2.0 | reached |\n| second | 3.00 | ≥ 2.0 | reached |"), text);
         assertTrue(text.contains("| third |  |  |  |  | not measured |"), text);
     }
 
@@ -34,28 +35,28 @@ class PerformanceReportTest {
 
         assertTrue(text.contains("| Java | 17 |"), text);
         assertTrue(text.contains("| second |  |  |  |  | Java: 25 |"), text);
-        assertTrue(text.contains("| second | 1.00 | 2.0 | missed |"), text);
+        assertTrue(text.contains("| second | 1.00 | ≥ 2.0 | missed |"), text);
     }
 
     @Test
     void targetIsNotRounded() throws IOException {
         PerformanceReport report = new PerformanceReport(folder, List.of("part"));
-        List<Target> targets = List.of(new Target("part", 0.86, 0.85));
+        List<Target> targets = List.of(new Target("part", new Ratio(0.87, 0.86, 0.9), 0.85, false));
         report.save("part", Map.of(), new ReportSection("part", "text\n", Map.of(), targets, false));
 
         String text = Files.readString(report.file());
-        assertTrue(text.contains("| part | 0.86 | 0.85 | reached |"), text);
+        assertTrue(text.contains("| part | 0.87 (0.86 to 0.90) | ≥ 0.85 | reached |"), text);
     }
 
     @Test
-    void barsAreProportionalWithinTheirGroup() {
+    void barsAndIntervalsAreProportionalWithinTheirGroup() {
         String svg = new BarChart("a < b")
-                .add("small", "one", 1, true)
-                .add("small", "four", 4, false)
-                .add("large", "many", 4_000, true)
+                .add("small", "one", Ratio.ONE, true)
+                .add("small", "three", new Ratio(3, 2, 4), false)
+                .add("large", "many", new Ratio(60, 0, 0), true)
                 .svg();
 
-        assertTrue(svg.matches("(?s).*a &lt; b.*width=\"95\".*width=\"380\".*width=\"380\".*>4,000<.*"), svg);
+        assertTrue(svg.matches("(?s).*a &lt; b.*width=\"95\".*width=\"285\".*M520 \\d+ H710.*width=\"380\".*>60.00<.*"), svg);
     }
 
     private String save(String part, String java, double ratio) throws IOException {
@@ -63,7 +64,7 @@ class PerformanceReportTest {
         report.save(
                 part,
                 Map.of("Java", java),
-                new ReportSection(part, "text\n", Map.of(), List.of(new Target(part, ratio, 2)), false));
+                new ReportSection(part, "text\n", Map.of(), List.of(new Target(part, new Ratio(ratio, 0, 0), 2, false)), false));
         return Files.readString(report.file());
     }
 }

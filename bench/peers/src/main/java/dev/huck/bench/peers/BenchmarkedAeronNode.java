@@ -1,5 +1,6 @@
 package dev.huck.bench.peers;
 
+import dev.huck.bench.compare.Alternation;
 import io.aeron.archive.Archive;
 import io.aeron.archive.client.AeronArchive;
 import io.aeron.cluster.ClusteredMediaDriver;
@@ -7,6 +8,7 @@ import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
 import java.io.File;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -48,6 +50,7 @@ final class BenchmarkedAeronNode implements BenchmarkedRaftNode {
 
     BenchmarkedAeronNode(BenchmarkedNodeConfig config, ReplicatedCounter sum) {
         System.setProperty("agrona.disable.bounds.checks", "true");
+        setTimeouts();
         this.config = config;
         idle = choice(config, IDLE, DEFAULT_IDLE);
         driverFolder = config.sharedMemoryFolder().toString();
@@ -62,6 +65,23 @@ final class BenchmarkedAeronNode implements BenchmarkedRaftNode {
                 .clusteredService(service)
                 .idleStrategySupplier(idle::create)
                 .errorHandler(PRINT_ERROR));
+    }
+
+    /** Sets the timeouts of all components at once. Aeron requires two of them to be longer than the others. */
+    private static void setTimeouts() {
+        int pause = Alternation.MAX_PAUSE_SECONDS;
+        System.setProperty("aeron.driver.timeout", "" + TimeUnit.SECONDS.toMillis(pause));
+        for (String name : List.of(
+                "client.liveness",
+                "image.liveness",
+                "publication.connection",
+                "flow.control.receiver",
+                "archive.connect",
+                "cluster.leader.heartbeat")) {
+            System.setProperty("aeron." + name + ".timeout", pause + "s");
+        }
+        System.setProperty("aeron.publication.unblock.timeout", 2 * pause + "s");
+        System.setProperty("aeron.cluster.startup.canvass.timeout", 2 * pause + "s");
     }
 
     private static <E extends Enum<E>> E choice(BenchmarkedNodeConfig config, String name, E fallback) {

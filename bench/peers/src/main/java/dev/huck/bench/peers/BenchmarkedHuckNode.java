@@ -1,5 +1,6 @@
 package dev.huck.bench.peers;
 
+import dev.huck.bench.compare.Alternation;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
@@ -15,9 +16,10 @@ import dev.huck.raft.api.Role;
 import dev.huck.raft.api.Snapshot;
 import java.io.DataInput;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Locale;
 
-/** A Huck node embedded as the README shows, with default options except for the log store and the durability. */
+/** A Huck node embedded as the README shows, with default options except for the log store, the durability and the election timeout. */
 final class BenchmarkedHuckNode implements BenchmarkedRaftNode {
     static final String DURABILITY = "durability";
 
@@ -31,6 +33,8 @@ final class BenchmarkedHuckNode implements BenchmarkedRaftNode {
                 .directory(config.folder())
                 .address(config.address())
                 .backend(backend)
+                .electionTimeoutMin(Duration.ofSeconds(Alternation.MAX_PAUSE_SECONDS))
+                .electionTimeoutMax(Duration.ofSeconds(Alternation.MAX_PAUSE_SECONDS + 1))
                 .durability(Durability.valueOf(
                         config.setup().setting(DURABILITY, "high").toUpperCase(Locale.ROOT)));
         if (config.number() > 0) {

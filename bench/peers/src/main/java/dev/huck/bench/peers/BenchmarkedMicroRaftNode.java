@@ -1,5 +1,7 @@
 package dev.huck.bench.peers;
 
+import dev.huck.bench.compare.Alternation;
+import io.microraft.RaftConfig;
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
 import io.microraft.RaftNode.RaftNodeBuilder;
@@ -35,6 +37,9 @@ final class BenchmarkedMicroRaftNode implements BenchmarkedRaftNode {
                 .setGroupId("bench")
                 .setLocalEndpoint(self)
                 .setInitialGroupMembers(members)
+                .setConfig(RaftConfig.newBuilder()
+                        .setLeaderHeartbeatTimeoutSecs(Alternation.MAX_PAUSE_SECONDS)
+                        .build())
                 .setTransport(transport)
                 .setModelFactory(models)
                 .setStateMachine(new CounterStateMachine(sum));

@@ -2,6 +2,7 @@ package dev.huck.bench.peers;
 
 import com.google.gson.Gson;
 import dev.huck.harness.ChildProcesses;
+import dev.huck.harness.ProcessSignals;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -29,7 +30,7 @@ final class BenchmarkedNodeProcess {
         command.addAll(jvmFlags());
         // Some libraries would otherwise log every command.
         command.add("-Dlogback.configurationFile=huck-bench-logback.xml");
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), PeerProcessMain.class.getName()));
+        command.addAll(List.of("-cp", config.setup().classPath(), PeerProcessMain.class.getName()));
         command.addAll(List.of(
                 new Gson().toJson(config.setup()),
                 "" + config.number(),
@@ -44,6 +45,22 @@ final class BenchmarkedNodeProcess {
 
     static List<String> jvmFlags() {
         return ManagementFactory.getRuntimeMXBean().getInputArguments();
+    }
+
+    long pid() {
+        return process.pid();
+    }
+
+    void pause() throws IOException {
+        if (process.isAlive()) {
+            ProcessSignals.pause(process);
+        }
+    }
+
+    void resume() throws IOException {
+        if (process.isAlive()) {
+            ProcessSignals.resume(process);
+        }
     }
 
     String ask(String request) throws IOException {

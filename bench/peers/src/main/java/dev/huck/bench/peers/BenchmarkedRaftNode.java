@@ -1,9 +1,13 @@
 package dev.huck.bench.peers;
 
+import dev.huck.bench.compare.Alternation;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** One of three nodes of a Raft library, embedded in this process. The node runs until the process ends. */
+/**
+ * One of three nodes of a Raft library, embedded in this process. The node runs until the process ends. Its timeouts are
+ * raised, so that a cluster keeps its leader if all nodes are paused for {@link Alternation#MAX_PAUSE_SECONDS}.
+ */
 interface BenchmarkedRaftNode {
     /** Receives the outcome of a submitted command. */
     @FunctionalInterface
@@ -18,6 +22,9 @@ interface BenchmarkedRaftNode {
 
     /** Whether this node is the leader and all three nodes belong to its cluster. */
     boolean isLeader();
+
+    /** Raises the timeouts that would have delayed the first election. Called on every node when it is over. */
+    default void raiseTimeouts() {}
 
     /** Replicates a command and applies it to the {@link ReplicatedCounter}. Call this only on the leader. */
     void submit(byte[] command, CommandCallback answer);

@@ -1,5 +1,6 @@
 package dev.huck.bench.peers;
 
+import dev.huck.bench.compare.Alternation;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
@@ -70,7 +71,13 @@ final class BenchmarkedRatisNode implements BenchmarkedRaftNode {
         // With the default election timeout of 150 to 300 ms, three nodes on few processors lose their leader under
         // load.
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, TimeDuration.valueOf(1, TimeUnit.SECONDS));
-        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, TimeDuration.valueOf(2, TimeUnit.SECONDS));
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, TimeDuration.valueOf(2, TimeUnit.SECONDS));
+        // The shortest timeout sets the heartbeat interval, and need not cover a pause, which a follower notices.
+        TimeDuration pause = TimeDuration.valueOf(Alternation.MAX_PAUSE_SECONDS, TimeUnit.SECONDS);
+        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, pause);
+        RaftServerConfigKeys.Rpc.setSlownessTimeout(properties, pause);
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, pause);
+        RaftServerConfigKeys.setCloseThreshold(properties, pause);
         // With the default of 8 outstanding appends, a busy leader sends heartbeats instead of entries.
         GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, OUTSTANDING_APPENDS);
         // By default a leader waits for a millisecond between appends.

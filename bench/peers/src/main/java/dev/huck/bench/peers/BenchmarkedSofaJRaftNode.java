@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import dev.huck.bench.compare.Alternation;
 import java.nio.ByteBuffer;
 
 /**
@@ -41,6 +42,16 @@ final class BenchmarkedSofaJRaftNode implements BenchmarkedRaftNode {
         // By default votes are not synced, and may be lost in a power failure. Syncing them costs nothing while the
         // leader is stable.
         options.setSyncMeta(true);
+    }
+
+    /** The heartbeat interval is the election timeout divided by a factor, and keeps its value. */
+    @Override
+    public void raiseTimeouts() {
+        RaftOptions options = node.getRaftOptions();
+        int heartbeatMillis = node.getOptions().getElectionTimeoutMs() / options.getElectionHeartbeatFactor();
+        int timeoutMillis = Alternation.MAX_PAUSE_SECONDS * 1000;
+        options.setElectionHeartbeatFactor(timeoutMillis / heartbeatMillis);
+        node.resetElectionTimeoutMs(timeoutMillis);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.huck.bench.peers;
 
+import dev.huck.bench.compare.Alternation;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -23,6 +24,7 @@ final class InProcessLoadGenerator {
     private final AtomicLong answered = new AtomicLong();
     private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
     private volatile boolean waiting;
+    private volatile long measurementStart = Long.MAX_VALUE;
     private long sent;
 
     InProcessLoadGenerator(BenchmarkedRaftNode peer, int outstanding) {
@@ -30,31 +32,42 @@ final class InProcessLoadGenerator {
         this.outstanding = outstanding;
     }
 
-    /** Submits commands for the given time, then waits until all of them are answered. */
+    /** Submits commands for a lead-in and then for the given time, and waits until all of them are answered. */
     LoadMeasurement run(long nanos) {
+        submitFor((long) (Alternation.LEAD_IN_SECONDS * 1e9), outstanding);
         long begin = System.nanoTime();
-        while (System.nanoTime() - begin < nanos && failure.get() == null) {
-            submit();
-            awaitAnswers(outstanding - 1, begin + nanos);
-        }
-        awaitAnswers(0, System.nanoTime() + REPLY_TIMEOUT_NANOS);
+        long before = answered.get();
+        measurementStart = begin;
+        submitFor(nanos, 2L * outstanding);
+        long measured = answered.get() - before;
         double seconds = (System.nanoTime() - begin) / 1e9;
-        if (answered.get() < sent) {
-            failure.compareAndSet(null, sent - answered.get() + " commands are not answered");
-        }
+        awaitAnswers(0);
         return new LoadMeasurement(
                 sent,
-                sent / seconds,
+                seconds,
+                measured / seconds,
                 latencies.getValueAtPercentile(50) / NANOS_PER_MICRO,
                 latencies.getValueAtPercentile(99) / NANOS_PER_MICRO,
                 failure.get());
+    }
+
+    /** Submits commands for the given time, and longer if a slow library has not given that many answers by then. */
+    private void submitFor(long nanos, long minAnswers) {
+        long begin = System.nanoTime();
+        long wanted = answered.get() + minAnswers;
+        while ((System.nanoTime() - begin < nanos || answered.get() < wanted) && failure.get() == null) {
+            submit();
+            awaitAnswers(outstanding - 1);
+        }
     }
 
     private void submit() {
         long begin = System.nanoTime();
         sent++;
         peer.submit(command, reason -> {
-            latencies.recordValue(System.nanoTime() - begin);
+            if (begin >= measurementStart) {
+                latencies.recordValue(System.nanoTime() - begin);
+            }
             if (reason != null) {
                 failure.compareAndSet(null, reason);
             }
@@ -66,17 +79,20 @@ final class InProcessLoadGenerator {
         });
     }
 
-    /** Waits until at most the given number of commands is in flight, or the deadline has passed. */
-    private void awaitAnswers(int maxInFlight, long deadline) {
-        while (sent - answered.get() > maxInFlight) {
-            waiting = true;
-            if (sent - answered.get() > maxInFlight) {
-                long left = deadline - System.nanoTime();
-                if (left <= 0) {
-                    return;
-                }
-                peer.awaitAnswer(left);
-            }
+    /** Waits until at most the given number of commands is in flight, or fails the load after a timeout. */
+    private void awaitAnswers(int maxInFlight) {
+        if (sent - answered.get() <= maxInFlight) {
+            return;
         }
+        long deadline = System.nanoTime() + REPLY_TIMEOUT_NANOS;
+        for (waiting = true; sent - answered.get() > maxInFlight; waiting = true) {
+            long left = deadline - System.nanoTime();
+            if (left <= 0) {
+                failure.compareAndSet(null, sent - answered.get() + " commands are not answered");
+                return;
+            }
+            peer.awaitAnswer(left);
+        }
+        waiting = false;
     }
 }

@@ -1,102 +1,147 @@
 package dev.huck.bench.peers;
 
 import dev.huck.bench.cluster.BenchmarkHost;
+import dev.huck.bench.compare.Alternation;
+import dev.huck.bench.compare.Candidate;
+import dev.huck.bench.compare.Comparison;
+import dev.huck.bench.compare.Slice;
 import dev.huck.bench.peers.LibraryComparisonReport.Load;
+import dev.huck.bench.report.ReportTable;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Measures libraries in rounds. Each turn starts a new cluster, warms it up with the heaviest load, and measures every
- * load. Only one cluster exists at a time.
+ * Compares a library, the subject, with groups of others. In each round, the subject gets one new cluster, which takes
+ * turns with the new clusters of one group after the other.
  *
- * @param folder where the nodes write; it is deleted after each turn
+ * @param folder where the nodes write
  * @param outstanding the numbers of commands in flight
- * @param warmUp the time under load before the warm measurements begin
- * @param duration the duration of each measurement
  */
-record LibraryComparison(Path folder, List<Integer> outstanding, Duration warmUp, Duration duration) {
-    /** The time under load at which a new cluster's rate is measured, if the warm-up lasts that long. */
-    static final Duration EARLY = Duration.ofSeconds(20);
+record LibraryComparison(Path folder, List<Integer> outstanding, LibrarySetup subject, List<Group> groups) {
+    /** The seconds under load around which new clusters are compared, if the warm-up lasts that long. */
+    static final int EARLY_SECONDS = 20;
+
+    private static final double EARLY_MEASURED_SECONDS = 6;
+
+    /** The seconds under load that this measurement takes, with its lead-ins. */
+    private static final double EARLY_WINDOW_SECONDS =
+            EARLY_MEASURED_SECONDS * (1 + Alternation.LEAD_IN_SECONDS / Alternation.SLICE_SECONDS);
+
+    /** A lighter load takes other paths through the code, so it has a warm-up of its own: this part of the first one. */
+    private static final double LIGHTER_WARM_UP_FRACTION = 0.125;
+
+    private static final double COUNTED_SECONDS = 0.5;
+
+    /**
+     * Libraries that are measured together. The subject is warmed up with the first group, so no later group may have more
+     * rounds than that.
+     *
+     * @param warmUp the seconds for which each new cluster has the heaviest load before it is measured
+     * @param seconds the measured time of each load on each cluster in a round
+     */
+    record Group(List<LibrarySetup> setups, int rounds, double warmUp, double seconds) {}
 
     LibraryComparison {
-        outstanding = outstanding.stream().sorted(Comparator.reverseOrder()).toList();
+        outstanding = outstanding.stream().distinct().sorted(Comparator.reverseOrder()).toList();
     }
 
-    /** Measures each setup in its number of rounds. Every second round has the reverse order. */
-    LibraryComparisonReport run(List<LibrarySetup> setups, ToIntFunction<LibrarySetup> rounds) {
-        LibraryComparisonReport report = new LibraryComparisonReport();
-        List<LibrarySetup> order = new ArrayList<>(setups);
-        int mostRounds = setups.stream().mapToInt(rounds).max().orElse(0);
-        for (int round = 1; round <= mostRounds; round++) {
-            for (LibrarySetup setup : order) {
-                if (round <= rounds.applyAsInt(setup)) {
+    /** Measures all rounds. A failure ends only its group's part of the round. */
+    LibraryComparisonReport run() throws IOException {
+        LibraryComparisonReport report = new LibraryComparisonReport(subject);
+        for (int round = 1; round <= groups.get(0).rounds(); round++) {
+            BenchmarkHost.sync(Files.createDirectories(folder));
+            Alternation turns = new Alternation();
+            try (RaftLibraryCluster own = turns.start(() -> new RaftLibraryCluster(folder.resolve("0"), subject))) {
+                for (int i = 0; i < groups.size() && round <= groups.get(i).rounds(); i++) {
                     try {
-                        measure(round, setup, report);
+                        measure(turns, own, groups.get(i), i == 0, report);
                     } catch (IOException e) {
-                        String failure = "round " + round + ", " + setup + ": " + e.getMessage();
+                        String failure = "round " + round + " of " + groups.get(i).setups() + ": " + e.getMessage();
                         System.err.println(failure);
                         report.addFailure(failure);
                     }
                 }
             }
-            Collections.reverse(order);
         }
         return report;
     }
 
-    private void measure(int round, LibrarySetup setup, LibraryComparisonReport report) throws IOException {
-        BenchmarkHost.sync(Files.createDirectories(folder));
-        try (RaftLibraryCluster cluster = new RaftLibraryCluster(folder, setup)) {
+    private void measure(
+            Alternation turns, RaftLibraryCluster own, Group group, boolean isFirst, LibraryComparisonReport report)
+            throws IOException {
+        List<RaftLibraryCluster> others = new ArrayList<>();
+        try {
+            for (LibrarySetup setup : group.setups()) {
+                others.add(turns.start(() -> new RaftLibraryCluster(folder.resolve("" + (others.size() + 1)), setup)));
+            }
+            List<RaftLibraryCluster> all = Stream.concat(Stream.of(own), others.stream()).toList();
+            List<RaftLibraryCluster> cold = isFirst ? all : others;
             int heaviest = outstanding.get(0);
-            Duration beforeEarly = EARLY.minus(duration.dividedBy(2));
-            Duration afterEarly = warmUp.minus(beforeEarly).minus(duration);
-            if (beforeEarly.isNegative() || afterEarly.isNegative()) {
-                warmUp(cluster, warmUp);
-            } else {
-                warmUp(cluster, beforeEarly);
-                measure(round, cluster, new Load(heaviest, true), report);
-                warmUp(cluster, afterEarly);
+            double warmUp = group.warmUp();
+            if (isFirst && warmUp >= EARLY_SECONDS + EARLY_WINDOW_SECONDS / 2) {
+                turns.warmUp(candidates(all, heaviest), EARLY_SECONDS - EARLY_WINDOW_SECONDS / 2);
+                measure(turns, all, new Load(heaviest, true), EARLY_MEASURED_SECONDS, report);
+                warmUp -= EARLY_SECONDS + EARLY_WINDOW_SECONDS / 2;
             }
             for (int inFlight : outstanding) {
-                measure(round, cluster, new Load(inFlight, false), report);
+                turns.warmUp(
+                        candidates(cold, inFlight),
+                        inFlight == heaviest ? warmUp : LIGHTER_WARM_UP_FRACTION * group.warmUp());
+                measure(turns, all, Load.warm(inFlight), group.seconds(), report);
             }
+            if (outstanding.contains(1)) {
+                for (RaftLibraryCluster cluster : cold) {
+                    turns.switchTo(cluster);
+                    report.setCounts(cluster.setup(), cluster.countForEachCommand(COUNTED_SECONDS));
+                }
+            }
+        } finally {
+            others.forEach(RaftLibraryCluster::close);
         }
     }
 
-    private void warmUp(RaftLibraryCluster cluster, Duration time) throws IOException {
-        if (!time.isZero()) {
-            cluster.load(outstanding.get(0), time);
-        }
-    }
-
-    private void measure(int round, RaftLibraryCluster cluster, Load load, LibraryComparisonReport report)
+    /** Measures a load on clusters, of which the first is the subject's. */
+    private static void measure(
+            Alternation turns, List<RaftLibraryCluster> all, Load load, double seconds, LibraryComparisonReport report)
             throws IOException {
-        ClusterMeasurement measured = cluster.load(load.outstanding(), duration);
-        cluster.verifyAppliedOnce();
-        report.add(round, load, cluster.setup(), measured);
-        System.err.printf(
-                "round %d, %s, %s: %,.0f a second, CPU %,.1f µs%n",
-                round, cluster.setup(), load, measured.perSecond(), measured.processorMicros());
+        List<List<Slice>> slices = turns.measure(candidates(all, load.outstanding()), seconds);
+        report.addSubject(load, slices.get(0));
+        for (int i = 1; i < all.size(); i++) {
+            report.add(load, all.get(i).setup(), slices.get(0), slices.get(i));
+            Comparison round = new Comparison().add(slices.get(0), slices.get(i));
+            System.err.printf(
+                    "%s, against %s: rate %s, CPU time %s%n",
+                    load, all.get(i).setup(), round.ratio(Slice::rate), round.ratio(Slice::cpuMicros));
+        }
+    }
+
+    private static List<Candidate> candidates(List<RaftLibraryCluster> clusters, int inFlight) {
+        return clusters.stream().map(cluster -> cluster.candidate(inFlight)).toList();
     }
 
     /** Describes the method in sentences, for a report. */
     String method() {
-        return ("Three processes embed a node each, and the leader's process keeps commands of 100 bytes in flight."
-                        + " Each turn starts a new cluster while no other runs, and warms it up for %d s with %,d in"
-                        + " flight. Each load is then measured for %d s. CPU time is that of all three processes per"
-                        + " command. Figures are medians over the rounds, and ratios are medians of the ratios within a"
-                        + " round. Flags of every JVM: %s.")
-                .formatted(warmUp.toSeconds(), outstanding.get(0), duration.toSeconds(), tuningFlags());
+        StringBuilder text = new StringBuilder(("Three processes embed a node each, and the leader's process keeps"
+                        + " commands of 100 bytes in flight. CPU time is that of all three processes per command. Flags of"
+                        + " every JVM: %s. %s\n\n")
+                .formatted(tuningFlags(), Alternation.METHOD));
+        ReportTable table = new ReportTable("compared with " + subject, "rounds", "warm-up, s", "measured, s");
+        for (Group group : groups) {
+            table.row(
+                    group.setups().stream().map(LibrarySetup::toString).collect(Collectors.joining("; ")),
+                    "" + group.rounds(),
+                    "" + Math.round(group.warmUp()),
+                    "" + Math.round(group.seconds()));
+        }
+        return text.append(table.markdown()).toString();
     }
 
     /** Returns the nodes' JVM flags without those that only grant access, name a path or direct the JVM's warnings. */

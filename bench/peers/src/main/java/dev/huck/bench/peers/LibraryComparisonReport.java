@@ -1,13 +1,18 @@
 package dev.huck.bench.peers;
 
-import dev.huck.bench.report.PerformanceMetrics;
+import dev.huck.bench.compare.Comparison;
+import dev.huck.bench.compare.Ratio;
+import dev.huck.bench.compare.Slice;
+import dev.huck.bench.report.BarChart;
 import dev.huck.bench.report.ReportTable;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.OptionalDouble;
-import java.util.function.ToDoubleFunction;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Collects the measurements of Raft libraries, and formats them as a comparison table. */
 final class LibraryComparisonReport {
@@ -15,7 +20,7 @@ final class LibraryComparisonReport {
      * A load, and when it was measured.
      *
      * @param outstanding the number of commands in flight
-     * @param isEarly whether the cluster had been under load for only {@link LibraryComparison#EARLY}
+     * @param isEarly whether the cluster had been under load for only {@link LibraryComparison#EARLY_SECONDS}
      */
     record Load(int outstanding, boolean isEarly) {
         static Load warm(int outstanding) {
@@ -25,14 +30,23 @@ final class LibraryComparisonReport {
         @Override
         public String toString() {
             return String.format(Locale.ROOT, "%,d in flight", outstanding)
-                    + (isEarly ? ", after " + LibraryComparison.EARLY.toSeconds() + " s" : "");
+                    + (isEarly ? ", after " + LibraryComparison.EARLY_SECONDS + " s" : "");
         }
     }
 
-    private record RoundResult(int round, Load load, LibrarySetup setup, ClusterMeasurement measured) {}
+    private final LibrarySetup subject;
 
-    private final List<RoundResult> entries = new ArrayList<>();
+    /** The subject's slices, from the heaviest load to the lightest, and the early one last. */
+    private final Map<Load, List<Slice>> ofSubject = new TreeMap<>(
+            Comparator.comparing(Load::isEarly).thenComparing(Load::outstanding, Comparator.reverseOrder()));
+
+    private final Map<Load, Map<LibrarySetup, Comparison>> comparisons = new LinkedHashMap<>();
+    private final Map<LibrarySetup, Map<String, Double>> counts = new LinkedHashMap<>();
     private final List<String> failures = new ArrayList<>();
+
+    LibraryComparisonReport(LibrarySetup subject) {
+        this.subject = subject;
+    }
 
     /** Records that a round failed; the measurements that the round completed still count. */
     void addFailure(String what) {
@@ -43,102 +57,96 @@ final class LibraryComparisonReport {
         return !failures.isEmpty();
     }
 
-    void add(int round, Load load, LibrarySetup setup, ClusterMeasurement measured) {
-        entries.add(new RoundResult(round, load, setup, measured));
+    void addSubject(Load load, List<Slice> slices) {
+        ofSubject.computeIfAbsent(load, absent -> new ArrayList<>()).addAll(slices);
     }
 
-    /** Returns the measured loads, from the lightest to the heaviest, and the early one last. */
-    List<Load> loads() {
-        return entries.stream()
-                .map(RoundResult::load)
-                .distinct()
-                .sorted(Comparator.comparing(Load::isEarly).thenComparingInt(Load::outstanding))
-                .toList();
+    /** Adds a round in which the subject and another library took turns. */
+    void add(Load load, LibrarySetup other, List<Slice> ours, List<Slice> theirs) {
+        comparisons
+                .computeIfAbsent(load, absent -> new LinkedHashMap<>())
+                .computeIfAbsent(other, absent -> new Comparison())
+                .add(ours, theirs);
     }
 
-    /** Returns the setups that have a measurement, in the order of their libraries. */
-    List<LibrarySetup> setups() {
-        return entries.stream()
-                .map(RoundResult::setup)
-                .distinct()
-                .sorted(Comparator.comparing(LibrarySetup::library))
-                .toList();
+    /** Records what the kernel has counted for each command, with one in flight. */
+    void setCounts(LibrarySetup setup, Map<String, Double> forEachCommand) {
+        counts.put(setup, forEachCommand);
     }
 
-    private List<RoundResult> rounds(Load load, LibrarySetup setup) {
-        return entries.stream()
-                .filter(entry -> entry.load.equals(load) && entry.setup.equals(setup))
-                .toList();
+    /** Returns the subject's comparison with each other library under a load. */
+    Map<LibrarySetup, Comparison> comparisons(Load load) {
+        return comparisons.getOrDefault(load, Map.of());
     }
 
-    /** Returns the median of a figure over the rounds; empty if no round has measured it. */
-    OptionalDouble median(Load load, LibrarySetup setup, ToDoubleFunction<ClusterMeasurement> figure) {
-        List<RoundResult> rounds = rounds(load, setup);
-        return rounds.isEmpty()
-                ? OptionalDouble.empty()
-                : OptionalDouble.of(PerformanceMetrics.median(rounds, entry -> figure.applyAsDouble(entry.measured)));
-    }
-
-    /**
-     * Returns one setup's throughput relative to another's, as the median of the per-round ratios, because the host's
-     * speed varies between rounds. It is empty if no round has measured both.
-     */
-    OptionalDouble ratio(Load load, LibrarySetup setup, LibrarySetup other) {
-        List<Double> ratios = new ArrayList<>();
-        for (RoundResult ours : rounds(load, setup)) {
-            for (RoundResult theirs : rounds(load, other)) {
-                if (ours.round == theirs.round) {
-                    ratios.add(ours.measured.perSecond() / theirs.measured.perSecond());
-                }
-            }
-        }
-        return ratios.isEmpty()
-                ? OptionalDouble.empty()
-                : OptionalDouble.of(PerformanceMetrics.median(ratios, Double::doubleValue));
-    }
-
-    /** Returns a table of the medians, ordered by load and then by library, with Huck's ratios to the other libraries. */
+    /** Returns a table of the figures with the subject's ratios to the other libraries, and one of the kernel's counts. */
     String markdown() {
-        List<LibrarySetup> hucks = setups().stream().allMatch(LibraryComparisonReport::hasNoRatio)
-                ? List.of()
-                : setups().stream().filter(setup -> setup.library().isHuck()).toList();
-        List<String> head =
-                new ArrayList<>(List.of("load", "library", "rounds", "commands/s", "p50, µs", "p99, µs", "CPU, µs"));
-        hucks.forEach(huck -> head.add(huck + " is"));
-        ReportTable table = new ReportTable(head.toArray(String[]::new));
-        for (Load load : loads()) {
-            for (LibrarySetup setup : setups()) {
-                if (!rounds(load, setup).isEmpty()) {
-                    table.row(row(load, setup, hucks));
-                }
-            }
-        }
-        StringBuilder text = new StringBuilder(table.markdown());
+        ReportTable table = new ReportTable(
+                "load",
+                "library",
+                "commands/s",
+                "p50, µs",
+                "p99, µs",
+                "CPU, µs",
+                "rate of " + subject + ", relative",
+                "its CPU time, relative");
+        ofSubject.forEach((load, slices) -> {
+            table.row(row(load, subject, Slice.join(slices), "", ""));
+            comparisons(load).forEach((other, compared) -> {
+                boolean isDurable = other.library() != BenchmarkedRaftLibrary.MICRORAFT_MEMORY;
+                table.row(row(
+                        load,
+                        other,
+                        compared.baseline(),
+                        isDurable ? compared.ratio(Slice::rate).toString() : "not comparable",
+                        isDurable ? compared.ratio(Slice::cpuMicros).toString() : ""));
+            });
+        });
+        StringBuilder text = new StringBuilder(table.markdown()).append(countsMarkdown());
         failures.forEach(failure -> text.append("\nFailed: ").append(failure).append('\n'));
         return text.toString();
     }
 
-    private String[] row(Load load, LibrarySetup setup, List<LibrarySetup> hucks) {
-        List<String> cells = new ArrayList<>(List.of(
-                load.toString(),
-                setup.toString(),
-                "" + rounds(load, setup).size(),
-                format("%,.0f", median(load, setup, ClusterMeasurement::perSecond)),
-                format("%,.0f", median(load, setup, ClusterMeasurement::p50)),
-                format("%,.0f", median(load, setup, ClusterMeasurement::p99)),
-                format("%,.1f", median(load, setup, ClusterMeasurement::processorMicros))));
-        for (LibrarySetup huck : hucks) {
-            cells.add(hasNoRatio(setup) ? "" : format("%.2f × as fast", ratio(load, huck, setup)));
+    private static String[] row(Load load, LibrarySetup setup, Slice figures, String rate, String cpu) {
+        return new String[] {
+            load.toString(),
+            setup.toString(),
+            String.format(Locale.ROOT, "%,.0f", figures.rate()),
+            String.format(Locale.ROOT, "%,.0f", figures.p50Micros()),
+            String.format(Locale.ROOT, "%,.0f", figures.p99Micros()),
+            String.format(Locale.ROOT, "%,.1f", figures.cpuMicros()),
+            rate,
+            cpu
+        };
+    }
+
+    private String countsMarkdown() {
+        Map<String, Double> first = counts.get(subject);
+        if (first == null) {
+            return "";
         }
-        return cells.toArray(String[]::new);
+        ReportTable table = new ReportTable(
+                Stream.concat(Stream.of("for each command on three nodes, 1 in flight"), first.keySet().stream())
+                        .toArray(String[]::new));
+        counts.forEach((setup, each) -> table.row(Stream.concat(
+                        Stream.of(setup.toString()),
+                        each.values().stream().map(count -> String.format(Locale.ROOT, "%.1f", count)))
+                .toArray(String[]::new)));
+        return "\n" + table.markdown();
     }
 
-    /** Huck is compared neither with itself, nor with a library that writes nothing to disk. */
-    private static boolean hasNoRatio(LibrarySetup setup) {
-        return setup.library().isHuck() || setup.library() == BenchmarkedRaftLibrary.MICRORAFT_MEMORY;
-    }
-
-    private static String format(String format, OptionalDouble value) {
-        return value.isEmpty() ? "" : String.format(Locale.ROOT, format, value.getAsDouble());
+    /** Returns a chart of each library's rate, relative to the subject's. */
+    BarChart plot(String title) {
+        BarChart chart = new BarChart(title + ": rate relative to " + subject);
+        for (Load load : ofSubject.keySet()) {
+            chart.add(load.toString(), subject.toString(), Ratio.ONE, true);
+            comparisons(load)
+                    .forEach((other, compared) -> chart.add(
+                            load.toString(),
+                            other.toString(),
+                            compared.ratio(Slice::rate).inverse(),
+                            false));
+        }
+        return chart;
     }
 }

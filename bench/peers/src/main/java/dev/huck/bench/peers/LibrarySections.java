@@ -8,112 +8,98 @@ import static dev.huck.bench.peers.BenchmarkedRaftLibrary.MICRORAFT_SQLITE;
 import static dev.huck.bench.peers.BenchmarkedRaftLibrary.RATIS;
 import static dev.huck.bench.peers.BenchmarkedRaftLibrary.SOFAJRAFT;
 
+import dev.huck.bench.compare.Ratio;
+import dev.huck.bench.compare.Slice;
+import dev.huck.bench.peers.LibraryComparison.Group;
 import dev.huck.bench.peers.LibraryComparisonReport.Load;
-import dev.huck.bench.report.BarChart;
 import dev.huck.bench.report.ReportSection;
 import dev.huck.bench.report.ReportSection.Target;
+import dev.huck.bench.scenarios.support.MeasurementPlan;
+import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /**
  * Measures the parts of the performance report that embed a library.
  *
  * @param folder where the nodes write
- * @param duration the duration of each measurement
  */
-record LibrarySections(Path folder, Duration warmUp, Duration duration) {
+record LibrarySections(Path folder, MeasurementPlan plan) {
     private static final int HEAVY = 1024;
-    private static final Set<BenchmarkedRaftLibrary> MAJOR = Set.of(HUCK_SEGMENT, SOFAJRAFT, AERON);
+    private static final LibrarySetup HUCK = LibrarySetup.of(HUCK_SEGMENT);
 
-    private record Goal(BenchmarkedRaftLibrary huck, BenchmarkedRaftLibrary peer, Load load, double ratio) {}
+    /** Ratis and MicroRaft are many times slower, which the fewest slices with an interval show. */
+    private static final double MINOR_SECONDS = 3;
+
+    private record Goal(BenchmarkedRaftLibrary peer, Load load, double ratio) {}
 
     private static final List<Goal> GOALS = List.of(
-            new Goal(HUCK_SEGMENT, SOFAJRAFT, Load.warm(HEAVY), 4),
-            new Goal(HUCK_SEGMENT, SOFAJRAFT, new Load(HEAVY, true), 3),
-            new Goal(HUCK_SEGMENT, SOFAJRAFT, Load.warm(1), 1.3),
-            new Goal(HUCK_LMDB, SOFAJRAFT, Load.warm(1), 1),
-            new Goal(HUCK_CHRONICLE, SOFAJRAFT, Load.warm(1), 1),
-            new Goal(HUCK_SEGMENT, AERON, Load.warm(HEAVY), 1),
-            new Goal(HUCK_SEGMENT, AERON, Load.warm(1), 1));
+            new Goal(AERON, Load.warm(HEAVY), 1.5),
+            new Goal(AERON, new Load(HEAVY, true), 1),
+            new Goal(AERON, Load.warm(64), 1.3),
+            new Goal(AERON, Load.warm(1), 1.2),
+            new Goal(SOFAJRAFT, Load.warm(HEAVY), 5));
 
     /**
-     * Measures the durable libraries side by side.
+     * Compares Huck with the other durable libraries.
      *
-     * @param rounds the rounds of Huck's default store, SOFAJRaft and Aeron
-     * @param minorRounds the rounds of the other stores and libraries
+     * @param minorRounds the rounds of Ratis and MicroRaft
      */
-    ReportSection libraries(LibraryTuningOptions tuning, int rounds, int minorRounds) {
-        LibraryComparison comparison = new LibraryComparison(folder, List.of(1, 64, HEAVY), warmUp, duration);
-        // Libraries whose ratio has a goal run close to each other.
-        List<LibrarySetup> setups = Stream.of(
-                        RATIS, MICRORAFT_SQLITE, HUCK_CHRONICLE, HUCK_LMDB, SOFAJRAFT, HUCK_SEGMENT, AERON)
-                .flatMap(library -> tuning.setups(library).stream())
-                .toList();
-        LibraryComparisonReport report =
-                comparison.run(setups, setup -> MAJOR.contains(setup.library()) ? rounds : minorRounds);
-        return section("Raft libraries", "libraries", comparison, report, targets(report));
+    ReportSection libraries(LibraryTuningOptions tuning, int minorRounds) throws IOException {
+        Group major = new Group(
+                Stream.of(AERON, SOFAJRAFT)
+                        .flatMap(library -> tuning.setups(library).stream())
+                        .toList(),
+                plan.rounds(),
+                plan.warmUp(),
+                plan.seconds());
+        Group minor = new Group(
+                List.of(LibrarySetup.of(MICRORAFT_SQLITE), LibrarySetup.of(RATIS)),
+                Math.min(minorRounds, plan.rounds()),
+                plan.isBrief() ? plan.warmUp() / 2 : plan.warmUp(),
+                Math.min(MINOR_SECONDS, plan.seconds()));
+        LibraryComparison comparison = new LibraryComparison(folder, List.of(1, 64, HEAVY), HUCK, List.of(major, minor));
+        return section("Raft libraries", "libraries", comparison);
     }
 
-    /** Measures Huck on each log store at each durability. */
-    ReportSection stores(int rounds) {
-        LibraryComparison comparison = new LibraryComparison(folder, List.of(1, HEAVY), warmUp, duration);
-        List<LibrarySetup> setups = new ArrayList<>();
-        for (String durability : List.of("high", "medium", "low")) {
-            for (BenchmarkedRaftLibrary store : List.of(HUCK_SEGMENT, HUCK_LMDB, HUCK_CHRONICLE)) {
+    /** Compares the default log store and durability with the others; a brief plan changes only one of the two. */
+    ReportSection stores() throws IOException {
+        List<LibrarySetup> setups = new ArrayList<>(List.of(LibrarySetup.of(HUCK_LMDB), LibrarySetup.of(HUCK_CHRONICLE)));
+        for (BenchmarkedRaftLibrary store :
+                plan.isBrief() ? List.of(HUCK_SEGMENT) : List.of(HUCK_SEGMENT, HUCK_LMDB, HUCK_CHRONICLE)) {
+            for (String durability : List.of("medium", "low")) {
                 setups.add(new LibrarySetup(store, Map.of(BenchmarkedHuckNode.DURABILITY, durability)));
             }
         }
-        return section("Log stores", "stores", comparison, comparison.run(setups, setup -> rounds), List.of());
+        Group all = new Group(setups, plan.rounds(), plan.warmUp(), plan.seconds());
+        return section("Log stores", "stores", new LibraryComparison(folder, List.of(1, HEAVY), HUCK, List.of(all)));
     }
 
     /** Returns the goals that were measured. If a peer has several setups, the fastest one for each load counts. */
     static List<Target> targets(LibraryComparisonReport report) {
         List<Target> targets = new ArrayList<>();
         for (Goal goal : GOALS) {
-            report.setups().stream()
-                    .filter(setup -> setup.library() == goal.peer)
-                    .flatMapToDouble(peer -> report.ratio(goal.load, LibrarySetup.of(goal.huck), peer).stream())
-                    .min()
-                    .ifPresent(ratio -> targets.add(
-                            new Target(goal.huck + ", " + goal.load + ", against " + goal.peer, ratio, goal.ratio)));
+            report.comparisons(goal.load).entrySet().stream()
+                    .filter(other -> other.getKey().library() == goal.peer)
+                    .map(other -> other.getValue().ratio(Slice::rate))
+                    .min(Comparator.comparingDouble(Ratio::median))
+                    .ifPresent(ratio ->
+                            targets.add(new Target(goal.load + ", against " + goal.peer, ratio, goal.ratio, false)));
         }
         return targets;
     }
 
-    private static ReportSection section(
-            String title,
-            String name,
-            LibraryComparison comparison,
-            LibraryComparisonReport report,
-            List<Target> targets) {
+    private static ReportSection section(String title, String name, LibraryComparison comparison) throws IOException {
+        LibraryComparisonReport report = comparison.run();
         return new ReportSection(
                 title,
-                comparison.method() + "\n\n" + report.markdown(),
-                Map.of(
-                        name,
-                        plot(title + ", commands per second", report, ClusterMeasurement::perSecond),
-                        name + "-p99",
-                        plot(title + ", 99th percentile of the latency, µs", report, ClusterMeasurement::p99)),
-                targets,
+                comparison.method() + "\n" + report.markdown(),
+                Map.of(name, report.plot(title)),
+                targets(report),
                 report.hasFailures());
-    }
-
-    private static BarChart plot(
-            String title, LibraryComparisonReport report, ToDoubleFunction<ClusterMeasurement> figure) {
-        BarChart chart = new BarChart(title);
-        for (Load load : report.loads()) {
-            for (LibrarySetup setup : report.setups()) {
-                report.median(load, setup, figure)
-                        .ifPresent(value ->
-                                chart.add(load.toString(), setup.toString(), value, setup.library() == HUCK_SEGMENT));
-            }
-        }
-        return chart;
     }
 }

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 final class PeerProcessMain {
     static final String OPEN = "open";
     static final String LEADS = "leads";
+    static final String RAISE_TIMEOUTS = "raise-timeouts";
     static final String SUM = "sum";
     static final String LOAD = "load";
 
@@ -59,6 +60,10 @@ final class PeerProcessMain {
     private static Object answer(String[] request, BenchmarkedRaftNode peer, ReplicatedCounter sum) {
         return switch (request[0]) {
             case LEADS -> peer.isLeader();
+            case RAISE_TIMEOUTS -> {
+                peer.raiseTimeouts();
+                yield true;
+            }
             case SUM -> sum.get();
             case LOAD ->
                 new Gson()

@@ -1,12 +1,13 @@
 package dev.huck.bench.peers;
 
 import dev.huck.bench.cluster.BenchmarkHost;
+import dev.huck.bench.peers.LibraryComparison.Group;
 import dev.huck.bench.report.ProjectPaths;
 import dev.huck.bench.report.ReportTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -28,22 +29,25 @@ import picocli.CommandLine.Spec;
         name = "huck-bench peers",
         description = {
             "Compares Huck with other Raft libraries for the JVM: SOFAJRaft, Aeron Cluster, Apache Ratis and MicroRaft."
-                    + " About 35 minutes.",
+                    + " About 40 minutes.",
             "",
             "Three processes embed a node each, and the leader keeps commands of 100 bytes in flight. Acknowledged"
-                    + " commands are synced to disk, except with 'microraft memory'. One cluster runs at a time, and is warmed"
-                    + " up before it is measured. Writes target/bench/COMMIT/peers.md."
+                    + " commands are synced to disk, except with 'microraft memory'. The clusters take turns, and each ratio"
+                    + " has its 95 %% confidence interval. Writes target/bench/COMMIT/peers.md."
         },
         mixinStandardHelpOptions = true,
         version = "huck-bench 0.1")
 public final class PeersCommand implements Callable<Integer> {
     @Option(
             names = "--quick",
-            description = "one round after 10 seconds of warm-up, too short for the JIT compiler: about 4 minutes")
+            description = "one round with 10 seconds of warm-up, too short for the JIT compiler: about 4 minutes")
     private boolean quick;
 
-    @Option(names = "--seconds", paramLabel = "S", description = "duration of each measurement (default: 5)")
-    private int seconds = 5;
+    @Option(
+            names = "--seconds",
+            paramLabel = "S",
+            description = "measured time of each load on each cluster, four slices a second (default: 12; quick: 3)")
+    private @Nullable Integer seconds;
 
     @Option(
             names = "--settling",
@@ -52,7 +56,7 @@ public final class PeersCommand implements Callable<Integer> {
                     "warm-up of each new cluster; if it is long enough, the rate after 20 s is measured too (default: 30)")
     private @Nullable Integer settling;
 
-    @Option(names = "--rounds", paramLabel = "N", description = "rounds; their medians are reported (default: 5)")
+    @Option(names = "--rounds", paramLabel = "N", description = "rounds, each with new clusters (default: 3)")
     private @Nullable Integer rounds;
 
     @Option(
@@ -67,7 +71,15 @@ public final class PeersCommand implements Callable<Integer> {
             paramLabel = "NAME",
             split = ",",
             description = "only libraries whose names have these prefixes, such as huck,ratis,'microraft sqlite'")
-    private List<String> only = List.of("");
+    private @Nullable List<String> only;
+
+    @Option(
+            names = "--baseline",
+            paramLabel = "DIR",
+            split = ",",
+            description = "compare with the Huck that 'huck-bench peers' has built in these checkouts; this checkout gives a"
+                    + " second copy. --only is then 'huck segment' by default")
+    private List<Path> baselines = List.of();
 
     @Option(
             names = "--dir",
@@ -93,21 +105,24 @@ public final class PeersCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        List<String> prefixes = only != null ? only : List.of(baselines.isEmpty() ? "" : "huck segment");
         List<BenchmarkedRaftLibrary> libraries = Arrays.stream(BenchmarkedRaftLibrary.values())
-                .filter(library -> only.stream().anyMatch(library.toString()::startsWith))
+                .filter(library -> prefixes.stream().anyMatch(library.toString()::startsWith))
                 .toList();
         if (libraries.isEmpty()) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "no library matches " + only + "; there are " + List.of(BenchmarkedRaftLibrary.values()));
+                    "no library matches " + prefixes + "; there are " + List.of(BenchmarkedRaftLibrary.values()));
         }
-        int roundCount = rounds != null ? rounds : quick ? 1 : 5;
+        int roundCount = rounds != null ? rounds : quick ? 1 : 3;
+        int measured = seconds != null ? seconds : quick ? 3 : 12;
         int warmUp = settling != null ? settling : quick ? 10 : 30;
-        if (roundCount < 1 || seconds < 1 || warmUp < 0 || outstanding.stream().anyMatch(count -> count < 1)) {
+        if (roundCount < 1 || measured < 1 || warmUp < 0 || outstanding.stream().anyMatch(count -> count < 1)) {
             throw new ParameterException(
                     spec.commandLine(),
                     "--rounds, --seconds and --outstanding must be at least 1, and --settling at least 0");
         }
+        List<LibrarySetup> setups = setups(libraries);
         String commit = BenchmarkHost.commit(ProjectPaths.FOLDER);
         Map<String, String> about = BenchmarkHost.describe(ProjectPaths.FOLDER);
         about.put("commit", commit);
@@ -118,19 +133,36 @@ public final class PeersCommand implements Callable<Integer> {
         LibraryComparison comparison = new LibraryComparison(
                 directory.toAbsolutePath().resolve("run"),
                 outstanding,
-                Duration.ofSeconds(warmUp),
-                Duration.ofSeconds(seconds));
-        LibraryComparisonReport report = comparison.run(
-                libraries.stream()
-                        .flatMap(library -> tuning.setups(library).stream())
-                        .toList(),
-                setup -> roundCount);
-        String text = String.join("\n", run.markdown(), comparison.method() + "\n", report.markdown());
+                setups.get(0),
+                List.of(new Group(setups.subList(1, setups.size()), roundCount, warmUp, measured)));
+        LibraryComparisonReport report = comparison.run();
+        String text = String.join("\n", run.markdown(), comparison.method(), report.markdown());
         Path file = ProjectPaths.RESULTS.resolve(Path.of(commit, "peers.md"));
         Files.createDirectories(file.getParent());
         Files.writeString(file, text);
         System.out.print(text);
         System.out.println("written to " + file);
         return report.hasFailures() ? 1 : 0;
+    }
+
+    /** Returns the setups to measure. The first is compared with all others. */
+    private List<LibrarySetup> setups(List<BenchmarkedRaftLibrary> libraries) {
+        List<LibrarySetup> setups = new ArrayList<>();
+        libraries.forEach(library -> setups.addAll(tuning.setups(library)));
+        BenchmarkedRaftLibrary first = libraries.get(0);
+        for (Path checkout : baselines) {
+            if (!first.isHuck()) {
+                throw new ParameterException(spec.commandLine(), "--baseline needs a Huck among the libraries of --only");
+            }
+            if (!Files.isDirectory(LibrarySetup.jarFolder(checkout))) {
+                throw new ParameterException(
+                        spec.commandLine(),
+                        "nothing is built in " + checkout + "; run 'bin/huck-bench peers --help' there first");
+            }
+            setups.add(new LibrarySetup(
+                    first,
+                    Map.of(LibrarySetup.BUILD, checkout.toAbsolutePath().normalize().toString())));
+        }
+        return setups.stream().distinct().toList();
     }
 }

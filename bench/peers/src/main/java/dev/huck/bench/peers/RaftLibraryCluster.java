@@ -3,6 +3,9 @@ package dev.huck.bench.peers;
 import com.google.gson.Gson;
 import dev.huck.bench.baseline.ScratchFolder;
 import dev.huck.bench.cluster.BenchmarkHost;
+import dev.huck.bench.compare.Candidate;
+import dev.huck.bench.compare.Pausable;
+import dev.huck.bench.compare.Slice;
 import dev.huck.harness.Await;
 import dev.huck.harness.ChildProcesses;
 import java.io.IOException;
@@ -12,15 +15,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Three nodes of one Raft library, each in its own process. */
-final class RaftLibraryCluster implements AutoCloseable {
+final class RaftLibraryCluster implements Pausable, AutoCloseable {
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
 
     private final LibrarySetup setup;
     private final ChildProcesses children;
     private final List<BenchmarkedNodeProcess> nodes = new ArrayList<>();
+    private final BenchmarkedNodeProcess leader;
     private long commands;
 
     /**
@@ -49,7 +55,10 @@ final class RaftLibraryCluster implements AutoCloseable {
                                 folder.resolve("" + i),
                                 memory.folder().resolve("" + i))));
             }
-            leader();
+            leader = awaitLeader();
+            for (BenchmarkedNodeProcess node : nodes) {
+                node.ask(PeerProcessMain.RAISE_TIMEOUTS);
+            }
         } catch (IOException e) {
             close();
             throw e;
@@ -69,7 +78,7 @@ final class RaftLibraryCluster implements AutoCloseable {
         return setup;
     }
 
-    private BenchmarkedNodeProcess leader() throws IOException {
+    private BenchmarkedNodeProcess awaitLeader() throws IOException {
         return Await.retrying("leader", () -> {
             for (BenchmarkedNodeProcess node : nodes) {
                 if (Boolean.parseBoolean(node.ask(PeerProcessMain.LEADS))) {
@@ -80,25 +89,63 @@ final class RaftLibraryCluster implements AutoCloseable {
         });
     }
 
-    /** Makes the leader keep the given number of commands in flight for the given time, and measures the cluster. */
-    ClusterMeasurement load(int outstanding, Duration time) throws IOException {
-        BenchmarkedNodeProcess leader = leader();
+    /** Returns the load in which the leader keeps the given number of commands in flight. */
+    Candidate candidate(int outstanding) {
+        return new Candidate(this, seconds -> load(outstanding, seconds));
+    }
+
+    private Slice load(int outstanding, double seconds) throws IOException {
         Duration before = cpuTime();
-        String answer = leader.ask(PeerProcessMain.LOAD + " " + outstanding + " " + time.toMillis());
+        String answer = leader.ask(PeerProcessMain.LOAD + " " + outstanding + " " + Math.round(seconds * 1000));
         Duration used = cpuTime().minus(before);
         LoadMeasurement served = new Gson().fromJson(answer, LoadMeasurement.class);
         if (served.failure() != null) {
-            throw new IOException("a command has failed: " + served.failure());
+            throw new IOException("a command of " + setup + " has failed: " + served.failure());
         }
         commands += served.commands();
-        return new ClusterMeasurement(
-                served.perSecond(), served.p50(), served.p99(), used.toNanos() / 1e3 / served.commands());
+        return new Slice(
+                served.seconds(),
+                served.perSecond(),
+                used.toNanos() / 1e3 / served.commands(),
+                served.p50(),
+                served.p99());
     }
 
-    /** Verifies that every node has applied every command exactly once. */
-    void verifyAppliedOnce() throws IOException {
+    /** Keeps one command in flight for the given time, and returns what the kernel has counted for each. */
+    Map<String, Double> countForEachCommand(double seconds) throws IOException {
+        List<Long> pids = nodes.stream().map(BenchmarkedNodeProcess::pid).toList();
+        long commandsBefore = commands;
+        Map<String, Long> before = KernelCounters.read(pids);
+        load(1, seconds);
+        Map<String, Double> counts = new LinkedHashMap<>();
+        KernelCounters.read(pids)
+                .forEach((name, after) ->
+                        counts.put(name, (after - before.getOrDefault(name, 0L)) / (double) (commands - commandsBefore)));
+        return counts;
+    }
+
+    @Override
+    public void pause() throws IOException {
         for (BenchmarkedNodeProcess node : nodes) {
-            Await.retrying("node that has applied " + commands + " commands", () -> {
+            node.pause();
+        }
+    }
+
+    @Override
+    public void resume() throws IOException {
+        for (BenchmarkedNodeProcess node : nodes) {
+            node.resume();
+        }
+    }
+
+    /** Verifies that the first leader still leads, and that every node has applied every command exactly once. */
+    @Override
+    public void verify() throws IOException {
+        if (!Boolean.parseBoolean(leader.ask(PeerProcessMain.LEADS))) {
+            throw new IOException("the leader of " + setup + " has changed");
+        }
+        for (BenchmarkedNodeProcess node : nodes) {
+            Await.retrying("node of " + setup + " that has applied " + commands + " commands", () -> {
                 String sum = node.ask(PeerProcessMain.SUM);
                 if (!sum.equals("" + commands)) {
                     throw new IOException("node " + nodes.indexOf(node) + " has applied " + sum);

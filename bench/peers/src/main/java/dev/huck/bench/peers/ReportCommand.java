@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
         name = "huck-bench report",
         description = {
             "Measures the figures of the performance page in one run, and writes them as Markdown tables and SVG plots."
-                    + " About 90 minutes, with --short 25.",
+                    + " About two hours, with --short 17 minutes.",
             "",
             "Each part replaces only its own files, and report.md joins the parts that the folder has. The exit code is 1"
                     + " if a measurement failed; a missed target is not a failure."
@@ -44,21 +44,21 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         version = "huck-bench 0.1")
 public final class ReportCommand implements Callable<Integer> {
-    /** The parts in the order in which they run, with their seconds of warm-up in a standard and in a short run. */
+    /** The parts in the order in which they run, with their seconds of warm-up and of measurement in a short run. */
     private enum Part {
-        LIBRARIES(60, 35),
-        STORES(40, 12),
-        SINGLE(60, 30),
-        THROUGHPUT(60, 30),
-        SHARDS(60, 30),
-        KEYS(30, 15);
+        LIBRARIES(32, 9),
+        STORES(12, 3),
+        SINGLE(24, 6),
+        THROUGHPUT(24, 6),
+        SHARDS(24, 3),
+        KEYS(0, 0);
 
-        private final int warmUp;
         private final int shortWarmUp;
+        private final int shortSeconds;
 
-        Part(int warmUp, int shortWarmUp) {
-            this.warmUp = warmUp;
+        Part(int shortWarmUp, int shortSeconds) {
             this.shortWarmUp = shortWarmUp;
+            this.shortSeconds = shortSeconds;
         }
 
         @Override
@@ -74,28 +74,28 @@ public final class ReportCommand implements Callable<Integer> {
             description = "parts to measure (default: all): ${COMPLETION-CANDIDATES}")
     private List<Part> parts = List.of(Part.values());
 
-    @Option(names = "--short", description = "fewer rounds, shorter warm-ups, and no optional measurements")
+    @Option(names = "--short", description = "one round, shorter warm-ups, and no optional measurements")
     private boolean isShort;
 
-    @Option(names = "--rounds", paramLabel = "N", description = "rounds (default: 5; short: 3)")
+    @Option(names = "--rounds", paramLabel = "N", description = "rounds, each with new clusters (default: 5; short: 1)")
     private @Nullable Integer rounds;
 
     @Option(
             names = "--minor-rounds",
             paramLabel = "N",
-            description = "rounds of LMDB, Chronicle, Ratis, MicroRaft and the part 'stores' (default: 3; short: 1)")
+            description = "rounds of Ratis, MicroRaft and the part 'stores' (default: 3; short: 1)")
     private @Nullable Integer minorRounds;
 
     @Option(
             names = "--settling",
             paramLabel = "S",
-            description = "warm-up of each new cluster (default: 30 to 60, by part; short: 12 to 35)")
+            description = "warm-up of each new cluster (default: 45; short: 12 to 32, by part)")
     private @Nullable Integer settling;
 
     @Option(
             names = "--seconds",
             paramLabel = "S",
-            description = "duration of each measurement (default: 2 to 5, by part; short: 1 to 3)")
+            description = "measured time of each load on each cluster (default: 12; short: 3 to 9, by part)")
     private @Nullable Integer seconds;
 
     @Option(names = "--keys", paramLabel = "N", description = "keys in the part 'keys' (default: ${DEFAULT-VALUE})")
@@ -169,19 +169,19 @@ public final class ReportCommand implements Callable<Integer> {
     }
 
     private ReportSection measure(Part part, ScratchFolder scratch, Path logs) throws IOException {
-        int warmUp = choose(settling, part.warmUp, part.shortWarmUp);
-        int major = choose(rounds, 5, 3);
         int minor = choose(minorRounds, 3, 1);
+        MeasurementPlan plan = new MeasurementPlan(
+                part == Part.STORES ? minor : choose(rounds, 5, 1),
+                choose(settling, 45, part.shortWarmUp),
+                choose(seconds, 12, part.shortSeconds),
+                keys,
+                isShort);
         if (part == Part.LIBRARIES || part == Part.STORES) {
-            LibrarySections sections = new LibrarySections(
-                    scratch.folder(),
-                    Duration.ofSeconds(warmUp),
-                    Duration.ofSeconds(choose(seconds, 5, part == Part.STORES ? 2 : 3)));
-            return part == Part.STORES ? sections.stores(minor) : sections.libraries(tuning, major, minor);
+            LibrarySections sections = new LibrarySections(scratch.folder(), plan);
+            return part == Part.STORES ? sections.stores() : sections.libraries(tuning, minor);
         }
         try (ChildProcesses children = new ChildProcesses(scratch)) {
             BenchmarkHost.sync(scratch.folder());
-            MeasurementPlan plan = new MeasurementPlan(major, warmUp, choose(seconds, 2, 1), keys, isShort);
             return ReportedScenario.valueOf(part.name())
                     .measure(
                             new BenchmarkScenarioContext(children, setup.launcher(), scratch.folder(), false)

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,8 +18,10 @@ class BenchmarkedRaftLibraryTest {
     @EnumSource
     void everyNodeAppliesEachCommandOnce(BenchmarkedRaftLibrary library) throws IOException {
         try (RaftLibraryCluster cluster = new RaftLibraryCluster(folder.resolve("nodes"), LibrarySetup.of(library))) {
-            assertTrue(cluster.load(16, Duration.ofMillis(500)).perSecond() > 0);
-            cluster.verifyAppliedOnce();
+            cluster.pause();
+            cluster.resume();
+            assertTrue(cluster.candidate(16).load().run(0.5).rate() > 0);
+            cluster.verify();
         }
     }
 }

@@ -7,6 +7,7 @@ import dev.huck.bench.cluster.NodeLauncher;
 import dev.huck.bench.cluster.RedisBaselineServer;
 import dev.huck.bench.cluster.ReplicatedRedisServers;
 import dev.huck.bench.cluster.ServerUnderTest;
+import dev.huck.bench.compare.Alternation;
 import dev.huck.bench.load.ResourceMonitor;
 import dev.huck.bench.load.ResourceUsage;
 import dev.huck.harness.ChildProcesses;
@@ -14,11 +15,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Starts the servers of a scenario, and scales its durations for {@code --quick}. */
 public final class BenchmarkScenarioContext {
@@ -29,7 +30,6 @@ public final class BenchmarkScenarioContext {
     private final NodeLauncher launcher;
     private final Path folder;
     private final boolean quick;
-    private @Nullable Path baseline;
     private MeasurementPlan plan;
     private int started;
 
@@ -79,20 +79,24 @@ public final class BenchmarkScenarioContext {
                 children, launcher.withHeap(megabytes), nextServerFolder(), size, List.of(options));
     }
 
-    /** Sets the launcher script of the build that {@link #baselineCluster} starts; null for none. */
-    public BenchmarkScenarioContext withBaseline(@Nullable Path script) {
-        baseline = script;
-        return this;
+    /** Starts a cluster that keeps its leader while it is paused. */
+    public BenchmarkedHuckCluster pausableCluster(int size, String... options) throws IOException {
+        return pausableCluster(launcher, size, options);
     }
 
-    /** Starts three nodes of another build, or skips the scenario if none was named. */
-    public BenchmarkedHuckCluster baselineCluster() throws IOException {
-        if (baseline == null) {
-            throw new ScenarioSkippedException("name another checkout's bin/clone with --baseline");
-        }
-        NodeLauncher other = launcher.withProgram(baseline);
+    /** Starts such a cluster with the launcher script of another build. */
+    public BenchmarkedHuckCluster pausableCluster(Path script, int size) throws IOException {
+        NodeLauncher other = launcher.withProgram(script);
         other.version(); // Builds the program, which may take longer than a node may take to start.
-        return new BenchmarkedHuckCluster(children, other, nextServerFolder(), 3, List.of());
+        return pausableCluster(other, size);
+    }
+
+    private BenchmarkedHuckCluster pausableCluster(NodeLauncher program, int size, String... options)
+            throws IOException {
+        List<String> all = new ArrayList<>(List.of(options));
+        all.addAll(List.of("--election-timeout-min", Alternation.MAX_PAUSE_SECONDS + "s"));
+        all.addAll(List.of("--election-timeout-max", (Alternation.MAX_PAUSE_SECONDS + 1) + "s"));
+        return new BenchmarkedHuckCluster(children, program, nextServerFolder(), size, all);
     }
 
     /** Scales a number of repetitions like {@link #seconds}. */

@@ -1,0 +1,24 @@
+package dev.huck.bench.scenarios;
+
+import dev.huck.bench.compare.Alternation;
+import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
+import java.io.IOException;
+import java.util.function.Consumer;
+
+/** A scenario in which servers take turns. Each round of the plan starts new servers. */
+interface ComparingScenario extends BenchmarkScenario {
+    /** Starts servers through the alternation, compares them, and closes them. */
+    void runRound(BenchmarkScenarioContext context, Alternation turns, ScenarioComparisons results) throws IOException;
+
+    @Override
+    default void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
+        ScenarioComparisons results = new ScenarioComparisons(context.plan());
+        try {
+            for (int round = 0; round < context.plan().rounds(); round++) {
+                runRound(context, new Alternation(), results);
+            }
+        } finally {
+            results.report(findings);
+        }
+    }
+}

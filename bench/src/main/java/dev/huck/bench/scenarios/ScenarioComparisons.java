@@ -1,0 +1,70 @@
+package dev.huck.bench.scenarios;
+
+import dev.huck.bench.compare.Alternation;
+import dev.huck.bench.compare.Candidate;
+import dev.huck.bench.compare.Comparison;
+import dev.huck.bench.compare.Slice;
+import dev.huck.bench.scenarios.support.MeasurementPlan;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Collects the comparisons of a {@link ComparingScenario} over its rounds. */
+final class ScenarioComparisons {
+    /** The seconds of a load before it is measured, in which the JIT compiler adapts to it. */
+    private static final double LOAD_WARM_UP_SECONDS = 1;
+
+    /**
+     * What is compared, and the goals for its ratios.
+     *
+     * @param minRate the goal for the ratio of the rates; negative infinity for none
+     * @param maxCpu the goal for the ratio of the CPU times; infinite for none
+     */
+    record Subject(String description, String baselineName, double minRate, double maxCpu) {
+        Subject(String description, String baselineName) {
+            this(description, baselineName, Double.NEGATIVE_INFINITY, Double.POSITIVE_INFINITY);
+        }
+
+        Subject rateAtLeast(double goal) {
+            return new Subject(description, baselineName, goal, maxCpu);
+        }
+
+        Subject cpuAtMost(double goal) {
+            return new Subject(description, baselineName, minRate, goal);
+        }
+    }
+
+    private final MeasurementPlan plan;
+    private final Map<Subject, Comparison> comparisons = new LinkedHashMap<>();
+
+    ScenarioComparisons(MeasurementPlan plan) {
+        this.plan = plan;
+    }
+
+    /** Lets a load and its baseline take turns, and returns the load's figures. */
+    Slice compare(Alternation turns, Subject subject, Candidate ours, Candidate baseline) throws IOException {
+        turns.warmUp(List.of(ours, baseline), LOAD_WARM_UP_SECONDS);
+        List<List<Slice>> slices = turns.measure(List.of(ours, baseline), plan.seconds());
+        add(subject, slices.get(0), slices.get(1));
+        return Slice.join(slices.get(0));
+    }
+
+    /** Adds a round to a comparison. */
+    void add(Subject subject, List<Slice> ours, List<Slice> baseline) {
+        comparisons.computeIfAbsent(subject, absent -> new Comparison()).add(ours, baseline);
+    }
+
+    /** Reports the rate, the 99th percentile of the latency and the CPU time of each comparison. */
+    void report(Consumer<ScenarioResult> findings) {
+        comparisons.forEach((subject, compared) -> {
+            String what = subject.description;
+            String baseline = subject.baselineName;
+            findings.accept(ScenarioResult.of(what, compared, Slice::rate, "/s", baseline).atLeast(subject.minRate));
+            findings.accept(ScenarioResult.of(what + ": p99", compared, Slice::p99Micros, "µs", baseline));
+            findings.accept(ScenarioResult.of(what + ": CPU time", compared, Slice::cpuMicros, "µs", baseline)
+                    .atMost(subject.maxCpu));
+        });
+    }
+}
