@@ -12,6 +12,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests how clients are asked to move to another node. */
 @Tag("ci")
@@ -56,9 +58,11 @@ class MovingNotifierTest {
         return wire;
     }
 
-    @Test
-    void forwardingNodeNamesNoOtherAddressToNodeRedis() throws Exception {
-        try (TransportFixture served = new TransportFixture()) {
+    @ParameterizedTest
+    @EnumSource(names = {"FORWARD", "MOVED"})
+    void nodeThatForwardsOrServesClusterClientsNamesNoOtherAddressToNodeRedis(Redirect redirect) throws Exception {
+        try (TransportFixture served =
+                new TransportFixture(TransportFixture.options().redirect(redirect), true)) {
             RawSocketClient internal = nodeRedis(served, "internal-ip");
             RawSocketClient external = nodeRedis(served, "external-fqdn");
             RawSocketClient byItself = nodeRedis(served, "none");

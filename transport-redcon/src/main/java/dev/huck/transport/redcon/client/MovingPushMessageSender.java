@@ -83,12 +83,15 @@ public final class MovingPushMessageSender {
      * A node that forwards may be behind a load balancer, so the client may be unable to reach the other node.
      * node-redis would then try that node forever. It also fails on a message without an address, unless it asked for
      * such a message. So node-redis gets no message, and reconnects to its configured address when it is disconnected.
+     *
+     * <p>The same holds where clients are redirected with {@code MOVED}. The cluster client of node-redis would move the
+     * connection but keep its old topology, and would then hang if the new leader died.
      */
     private boolean shouldNotify(ClientInfo client) {
         if (client.endpoint() == MovingEndpointType.UNWANTED || client.protocol() != 3) {
             return false;
         }
-        return redirect != Redirect.FORWARD
+        return (redirect != Redirect.FORWARD && redirect != Redirect.MOVED)
                 || client.endpoint() == MovingEndpointType.NONE
                 || !client.library().startsWith("node-redis");
     }
