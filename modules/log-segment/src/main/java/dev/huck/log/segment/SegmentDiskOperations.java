@@ -2,7 +2,6 @@ package dev.huck.log.segment;
 
 import dev.huck.raft.api.spi.LogDirectory;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -11,22 +10,18 @@ interface SegmentDiskOperations {
     /** The implementation that uses the real file system. */
     SegmentDiskOperations REAL = new SegmentDiskOperations() {};
 
-    /**
-     * Writes bytes at the file's current position.
-     *
-     * @param synced whether the file was opened so that each write is on disk when it returns
-     */
-    default void write(Path path, RandomAccessFile file, byte[] bytes, int length, boolean synced) throws IOException {
-        file.write(bytes, 0, length);
-        if (synced) {
-            LogDirectory.flushDriveCache(path);
+    /** Writes bytes at an offset. */
+    default void write(SegmentFile file, long offset, byte[] bytes, int length) throws IOException {
+        file.write(offset, bytes, length);
+        if (file.syncsEachWrite()) {
+            LogDirectory.flushDriveCache(file.path());
         }
     }
 
     /** Makes a file's content and length survive a power failure. Not affected by interrupts. */
-    default void sync(Path path, RandomAccessFile file) throws IOException {
-        file.getFD().sync();
-        LogDirectory.flushDriveCache(path);
+    default void sync(SegmentFile file) throws IOException {
+        file.sync();
+        LogDirectory.flushDriveCache(file.path());
     }
 
     /** Syncs a directory, so that its file names survive a power failure. */
@@ -45,8 +40,8 @@ interface SegmentDiskOperations {
     }
 
     /** Truncates a file. */
-    default void truncate(Path path, RandomAccessFile file, long length) throws IOException {
-        file.setLength(length);
+    default void truncate(SegmentFile file, long length) throws IOException {
+        file.truncate(length);
     }
 
     /** Deletes a file if it exists. */

@@ -2,7 +2,6 @@ package dev.huck.log.segment;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -48,6 +47,9 @@ final class SegmentFilePool implements Closeable {
     /** How many files without live entries may be kept at present. */
     int maxSpareFiles = MAX_SPARE_FILES;
 
+    /** Whether each write to a segment is synced. Such writes bypass the page cache where that is possible. */
+    final boolean syncsEachWrite;
+
     final SegmentDiskOperations disk;
     private final Executor background;
 
@@ -57,7 +59,8 @@ final class SegmentFilePool implements Closeable {
     private @Nullable CompletableFuture<Path> preallocation;
     private volatile boolean closed;
 
-    SegmentFilePool(Path directory, int segmentBytes, SegmentDiskOperations disk, Executor background) {
+    SegmentFilePool(Path directory, int segmentBytes, boolean syncsEachWrite, SegmentDiskOperations disk, Executor background) {
+        this.syncsEachWrite = syncsEachWrite;
         this.directory = directory;
         this.segmentBytes = segmentBytes;
         this.maxSegmentBytes = segmentBytes;
@@ -172,12 +175,12 @@ final class SegmentFilePool implements Closeable {
 
     private Path preallocate(int bytes) {
         Path spare = directory.resolve(SPARE);
-        byte[] zeros = new byte[Math.min(bytes, SegmentWriter.MAX_WRITE_BYTES)];
-        try (RandomAccessFile file = new RandomAccessFile(spare.toFile(), "rw")) {
-            for (long at = 0; at < bytes && !closed; at += zeros.length) {
-                disk.write(spare, file, zeros, (int) Math.min(zeros.length, bytes - at), false);
+        try (SegmentFile file = new SegmentFile(spare, false, syncsEachWrite)) {
+            long end = file.alignUp(bytes);
+            for (long at = 0; at < end && !closed; at += SegmentWriter.ZEROS.length) {
+                disk.write(file, at, SegmentWriter.ZEROS, (int) Math.min(SegmentWriter.ZEROS.length, end - at));
             }
-            disk.sync(spare, file);
+            disk.sync(file);
             return spare;
         } catch (IOException e) {
             LOG.debug("{} can't be preallocated: {}", spare, e.toString()); // The node itself reports a full disk.

@@ -6,7 +6,6 @@ import dev.huck.raft.api.spi.LogDirectory;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -38,11 +37,11 @@ final class SegmentLogStore extends AbstractLogStore {
     /** Whether the size of the files follows the size of the log. */
     private boolean minimizesUnusedSpace;
 
-    private SegmentLogStore(LogDirectory lock, SegmentFilePool files, Durability durability) throws IOException {
+    private SegmentLogStore(LogDirectory lock, SegmentFilePool files) throws IOException {
         super(files.directory, lock);
         SegmentLogRecovery recovery = SegmentLogRecovery.recover(files.directory);
         this.files = files;
-        this.syncsEachWrite = durability == Durability.HIGH;
+        this.syncsEachWrite = files.syncsEachWrite;
         this.unsyncedRecovery = recovery;
         this.log = recovery.log();
         this.mark = new SegmentSyncMarker(files.directory);
@@ -62,7 +61,7 @@ final class SegmentLogStore extends AbstractLogStore {
         return lockAndOpen(
                 real,
                 lock -> new SegmentLogStore(
-                        lock, new SegmentFilePool(real, segmentBytes, disk, background), durability));
+                        lock, new SegmentFilePool(real, segmentBytes, durability == Durability.HIGH, disk, background)));
     }
 
     @Override
@@ -103,11 +102,12 @@ final class SegmentLogStore extends AbstractLogStore {
      */
     private SegmentWriter writerFor(long bytes, LogPosition last) throws IOException {
         SegmentWriter current = writer;
-        if (current != null && current.end() > 0 && !current.fitsAllocatedSpace(bytes)) {
-            if (current.end() + bytes > files.segmentBytes || files.hasSpare()) {
-                current.flush();
-                current = null;
-            }
+        if (current != null
+                && current.end() > 0
+                && (current.end() + bytes > files.segmentBytes
+                        || (!current.fitsAllocatedSpace(bytes) && files.hasSpare()))) {
+            current.flush();
+            current = null;
         }
         if (current == null) {
             current = startSegment(base(), last, last()); // Readers never see a partial append.
@@ -174,7 +174,7 @@ final class SegmentLogStore extends AbstractLogStore {
             files.scaleTo(sizeOf(remaining));
         }
         mark.write(number, 0, last); // Lets recovery notice if the new segment's file is lost.
-        writer = new SegmentWriter(segment, files, syncsEachWrite);
+        writer = new SegmentWriter(segment, files);
         remaining.put(segment.first(), segment);
         log = new SegmentLogView(base, visibleLast, remaining);
         if (before != null) {
@@ -201,11 +201,11 @@ final class SegmentLogStore extends AbstractLogStore {
         }
         if (!log.segments().isEmpty()) {
             Path newest = log.segments().lastEntry().getValue().file();
-            try (RandomAccessFile file = new RandomAccessFile(newest.toFile(), "rw")) {
+            try (SegmentFile file = new SegmentFile(newest, false, false)) {
                 if (unsyncedRecovery.end() < file.length()) {
-                    files.disk.truncate(newest, file, unsyncedRecovery.end());
+                    files.disk.truncate(file, unsyncedRecovery.end());
                 }
-                files.disk.sync(newest, file);
+                files.disk.sync(file);
             }
         }
         files.disk.syncDirectory(files.directory);

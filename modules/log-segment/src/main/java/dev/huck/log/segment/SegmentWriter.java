@@ -3,8 +3,8 @@ package dev.huck.log.segment;
 import dev.huck.raft.api.spi.LogEntry;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * Appends records to a segment, and writes all records of a change together. The file is filled with zeros in advance,
@@ -17,22 +17,28 @@ final class SegmentWriter implements Closeable {
     /** How many bytes of a new file are first filled with zeros. A node may have hundreds of small logs. */
     static final int FIRST_PREALLOCATION_BYTES = 64 << 10;
 
-    private static final byte[] ZEROS = new byte[MAX_WRITE_BYTES];
+    
+    static final byte[] ZEROS = new byte[MAX_WRITE_BYTES];
     private static final byte[] PADDING = new byte[SegmentRecordHeader.ALIGNMENT];
 
     private final LogSegment segment;
     private final SegmentDiskOperations disk;
-    private final boolean syncsEachWrite;
+    
+    /** The length up to which the file is filled with zeros. */
+    private final long fullLength;
 
     /** The most bytes that are filled with zeros, or buffered, at a time. */
     private final int preallocationStep;
 
-    private final RandomAccessFile file;
+    private final SegmentFile file;
 
-    /** Grows with the largest change, up to the preallocation step. */
+    /**
+     * The bytes from the last aligned offset that was written: those that the next write repeats, and then the new ones.
+     * Grows with the largest change, up to the preallocation step.
+     */
     private ByteBuffer buffer = ByteBuffer.allocate(0);
 
-    /** The offset at which the written data ends. The file pointer is at this offset. */
+    /** The offset at which the written data ends. */
     private long writtenOffset;
 
     /**
@@ -44,17 +50,17 @@ final class SegmentWriter implements Closeable {
     /** The offset up to which the file's blocks are allocated, by this or an earlier use of the file. */
     private long allocatedBytes;
 
-    SegmentWriter(LogSegment segment, SegmentFilePool files, boolean syncsEachWrite) throws IOException {
+    SegmentWriter(LogSegment segment, SegmentFilePool files) throws IOException {
         this.segment = segment;
         this.disk = files.disk;
-        this.preallocationStep = Math.min(files.segmentBytes, ZEROS.length);
-        this.syncsEachWrite = syncsEachWrite;
-        this.file = new RandomAccessFile(segment.file().toFile(), syncsEachWrite ? "rwd" : "rw");
-        if (file.length() > files.segmentBytes) {
+        this.file = new SegmentFile(segment.file(), files.syncsEachWrite, files.syncsEachWrite);
+        this.fullLength = file.alignUp(files.segmentBytes);
+        this.preallocationStep = (int) Math.min(fullLength, ZEROS.length);
+        if (file.length() > fullLength) {
             // The reused file held a large entry, and would otherwise keep that length forever.
-            disk.truncate(segment.file(), file, files.segmentBytes);
+            disk.truncate(file, fullLength);
         }
-        this.allocatedBytes = file.length();
+        this.allocatedBytes = file.alignDown(file.length());
     }
 
     LogSegment segment() {
@@ -63,7 +69,7 @@ final class SegmentWriter implements Closeable {
 
     /** Returns the offset at which the last record ends, whether it is written or still buffered. */
     long end() {
-        return writtenOffset + buffer.position();
+        return file.alignDown(writtenOffset) + buffer.position();
     }
 
     /**
@@ -86,11 +92,10 @@ final class SegmentWriter implements Closeable {
     void ensureAllocated(long bytes) throws IOException {
         while (!fitsAllocatedSpace(bytes) && bytes <= preallocationStep) {
             flush();
-            int length = (int) Math.min(preallocationStep, Math.max(FIRST_PREALLOCATION_BYTES, allocatedBytes));
-            file.seek(allocatedBytes);
-            disk.write(segment.file(), file, ZEROS, length, syncsEachWrite);
+            long step = Math.min(preallocationStep, Math.max(FIRST_PREALLOCATION_BYTES, allocatedBytes));
+            int length = (int) (allocatedBytes < fullLength ? Math.min(step, fullLength - allocatedBytes) : step);
+            disk.write(file, allocatedBytes, ZEROS, length);
             allocatedBytes += length;
-            file.seek(writtenOffset);
         }
     }
 
@@ -109,7 +114,7 @@ final class SegmentWriter implements Closeable {
 
     private void put(byte[] bytes, int length) throws IOException {
         if (buffer.remaining() < length && buffer.capacity() < preallocationStep) {
-            long wanted = 2L * ((long) buffer.position() + length);
+            long wanted = file.alignUp(2L * ((long) buffer.position() + length));
             buffer = ByteBuffer.allocate((int) Math.min(preallocationStep, wanted))
                     .put(buffer.flip());
         }
@@ -125,24 +130,29 @@ final class SegmentWriter implements Closeable {
 
     void flush() throws IOException {
         write();
-        if (syncsEachWrite) {
+        if (file.syncsEachWrite()) {
             syncedOffset = writtenOffset;
         }
     }
 
     private void write() throws IOException {
-        if (buffer.position() > 0) {
-            disk.write(segment.file(), file, buffer.array(), buffer.position(), syncsEachWrite);
-            writtenOffset += buffer.position();
-            allocatedBytes = Math.max(allocatedBytes, writtenOffset);
-            buffer.clear();
+        long start = file.alignDown(writtenOffset);
+        long end = end();
+        if (end > writtenOffset) {
+            byte[] bytes = buffer.array();
+            int length = (int) (file.alignUp(end) - start);
+            Arrays.fill(bytes, buffer.position(), length, (byte) 0);
+            disk.write(file, start, bytes, length);
+            writtenOffset = end;
+            allocatedBytes = Math.max(allocatedBytes, start + length);
+            buffer.flip().position((int) (file.alignDown(end) - start)).compact();
         }
     }
 
     /** Syncs all records that were written to the file. */
     void sync() throws IOException {
         if (syncedOffset < writtenOffset) {
-            disk.sync(segment.file(), file);
+            disk.sync(file);
             syncedOffset = writtenOffset;
         }
     }

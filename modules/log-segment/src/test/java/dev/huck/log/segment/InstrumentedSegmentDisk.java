@@ -2,7 +2,6 @@ package dev.huck.log.segment;
 
 import dev.huck.raft.testkit.log.DiskSteps;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.file.Path;
 
 /** Performs real disk operations and reports each step to the contract's crash and failure tests. */
@@ -25,16 +24,16 @@ record InstrumentedSegmentDisk(DiskSteps steps) implements SegmentDiskOperations
     }
 
     @Override
-    public void write(Path path, RandomAccessFile file, byte[] bytes, int length, boolean synced) throws IOException {
-        change(() -> SegmentDiskOperations.REAL.write(path, file, bytes, length, synced));
-        if (synced) {
-            sync(path, () -> {});
+    public void write(SegmentFile file, long offset, byte[] bytes, int length) throws IOException {
+        change(() -> SegmentDiskOperations.REAL.write(file, offset, bytes, length));
+        if (file.syncsEachWrite()) {
+            sync(file.path(), () -> {});
         }
     }
 
     @Override
-    public void sync(Path path, RandomAccessFile file) throws IOException {
-        sync(path, () -> SegmentDiskOperations.REAL.sync(path, file));
+    public void sync(SegmentFile file) throws IOException {
+        sync(file.path(), () -> SegmentDiskOperations.REAL.sync(file));
     }
 
     @Override
@@ -53,8 +52,8 @@ record InstrumentedSegmentDisk(DiskSteps steps) implements SegmentDiskOperations
     }
 
     @Override
-    public void truncate(Path path, RandomAccessFile file, long length) throws IOException {
-        change(() -> SegmentDiskOperations.REAL.truncate(path, file, length));
+    public void truncate(SegmentFile file, long length) throws IOException {
+        change(() -> SegmentDiskOperations.REAL.truncate(file, length));
     }
 
     @Override

@@ -204,8 +204,7 @@ class SegmentLogStoreTest {
     void failedStoreReportsItsFailureEvenForInvalidArguments() throws IOException {
         SegmentDiskOperations full = new SegmentDiskOperations() {
             @Override
-            public void write(Path path, RandomAccessFile file, byte[] bytes, int length, boolean synced)
-                    throws IOException {
+            public void write(SegmentFile file, long offset, byte[] bytes, int length) throws IOException {
                 throw new IOException("full");
             }
         };

@@ -65,7 +65,7 @@ final class SyncFailureInjector {
         // strace selects files by name, and the log may roll over to a new segment before the chosen write.
         while (segment != null) {
             Path traced = segment;
-            List<String> options = new ArrayList<>(options("write"));
+            List<String> options = new ArrayList<>(options("write,pwrite64"));
             options.addAll(List.of("-P", traced.toString()));
             Process strace = trace(node, options);
             System.out.println("  write " + when + " to " + traced.getFileName() + " is to fail");
