@@ -88,6 +88,10 @@ final class RedconTransport implements Transport {
     private final MovingPushMessageSender movingNotifier;
     private final RespConnectionCommands commands;
     private final IoThreads threads = IoThreads.open();
+    
+    /** The threads of the links to peers. With TLS, only an event loop may write, so the links use the other threads. */
+    private final IoThreads linkThreads;
+
     private final HostResolver resolver = new HostResolver();
     private final LargeMessageExecutor largeMessageExecutor = new LargeMessageExecutor();
     private final ConcurrentHashMap<String, PeerLink> links = new ConcurrentHashMap<>();
@@ -131,6 +135,7 @@ final class RedconTransport implements Transport {
             throws IOException {
         this.options = options;
         this.tls = tls;
+        this.linkThreads = tls == null  ? IoThreads.openForLinks() : threads;
         this.secret = PeerSecret.of(options);
         this.protocols = protocols;
         this.clients = new ClientRegistry(options);
@@ -279,14 +284,14 @@ final class RedconTransport implements Transport {
      * whether the peer is reachable.
      */
     private PeerLink link(String peer, boolean reportsReachability) {
-        EventLoop loop = threads.group().next();
+        EventLoop loop = linkThreads.group().next();
         String host = HostPort.parse(peer).map(HostPort::host).orElse("");
         PeerHandshakeSettings handshake = handshake(hostNamesByAddress.getOrDefault(peer, host));
         Runnable unreachable = reportsReachability ? () -> unreachable(peer) : () -> {};
         return new PeerLink(
                 peer,
                 loop,
-                threads.client(),
+                linkThreads.client(),
                 localAddress,
                 resolver,
                 PeerLink.ACK_TIMEOUT_NANOS,
@@ -439,8 +444,10 @@ final class RedconTransport implements Transport {
         if (tls != null) {
             tls.close();
         }
-        threads.group()
-                .shutdownGracefully(0, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-                .awaitUninterruptibly(2 * CLOSE_TIMEOUT_MILLIS);
+        for (IoThreads each : List.of(linkThreads, threads)) {
+            each.group()
+                    .shutdownGracefully(0, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                    .awaitUninterruptibly(2 * CLOSE_TIMEOUT_MILLIS);
+        }
     }
 }

@@ -12,8 +12,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates the threads of one event loop group. They run the engine's deferred tasks after reading their sockets. */
 final class IoThreadFactory implements ThreadFactory {
+    private final String prefix;
     private final AtomicInteger number = new AtomicInteger();
     private volatile List<EventExecutor> loops = List.of();
+
+    IoThreadFactory(String prefix) {
+        this.prefix = prefix;
+    }
 
     /** Names the group whose threads this factory creates. */
     void serve(EventLoopGroup group) {
@@ -24,7 +29,7 @@ final class IoThreadFactory implements ThreadFactory {
 
     @Override
     public Thread newThread(Runnable task) {
-        Thread thread = new IoThread(task, "huck-io-" + number.incrementAndGet());
+        Thread thread = new IoThread(task, prefix + number.incrementAndGet());
         thread.setDaemon(false); // an open port keeps the process alive, whichever thread opened the node
         return thread;
     }

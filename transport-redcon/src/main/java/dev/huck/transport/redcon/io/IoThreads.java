@@ -1,6 +1,7 @@
 package dev.huck.transport.redcon.io;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
@@ -23,10 +24,10 @@ import java.util.concurrent.ThreadFactory;
  *
  * @param group the threads
  * @param server type of the listening channel
- * @param client type of connecting channels
+ * @param client creates connecting channels
  */
 public record IoThreads(
-        EventLoopGroup group, Class<? extends ServerSocketChannel> server, Class<? extends SocketChannel> client) {
+        EventLoopGroup group, Class<? extends ServerSocketChannel> server, ChannelFactory<? extends SocketChannel> client) {
     /** The number of Linux's socket state {@code TCP_CLOSE}. */
     private static final int TCP_CLOSE = 7;
 
@@ -41,13 +42,24 @@ public record IoThreads(
      */
     public static IoThreads open(boolean netty41) {
         boolean epoll = Epoll.isAvailable();
+        EventLoopGroup group = newGroup("huck-io-", netty41, epoll);
+        return epoll
+                ? new IoThreads(group, EpollServerSocketChannel.class, EpollSocketChannel::new)
+                : new IoThreads(group, NioServerSocketChannel.class, NioSocketChannel::new);
+    }
+
+    /** Creates the threads of links to peers, to whose sockets the senders may write themselves. */
+    public static IoThreads openForLinks() {
+        return new IoThreads(
+                newGroup("huck-links-", isNetty41(), false), NioServerSocketChannel.class, SharedSocketChannel::new);
+    }
+
+    private static EventLoopGroup newGroup(String prefix, boolean netty41, boolean epoll) {
         int count = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-        IoThreadFactory threads = new IoThreadFactory();
+        IoThreadFactory threads = new IoThreadFactory(prefix);
         EventLoopGroup group = netty41 ? Netty41.group(epoll, count, threads) : Netty42.group(epoll, count, threads);
         threads.serve(group);
-        return epoll
-                ? new IoThreads(group, EpollServerSocketChannel.class, EpollSocketChannel.class)
-                : new IoThreads(group, NioServerSocketChannel.class, NioSocketChannel.class);
+        return group;
     }
 
     private static boolean isNetty41() {

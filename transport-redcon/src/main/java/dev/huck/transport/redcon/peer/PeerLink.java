@@ -2,10 +2,12 @@ package dev.huck.transport.redcon.peer;
 
 import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.api.spi.Lane;
+import dev.huck.transport.redcon.io.SharedSocketChannel;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -14,6 +16,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.util.ReferenceCountUtil;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -74,7 +77,7 @@ public final class PeerLink {
 
     private final String address;
     private final EventLoop loop;
-    private final Class<? extends SocketChannel> channelType;
+    private final ChannelFactory<? extends SocketChannel> channels;
     private final @Nullable InetAddress from;
     private final HostResolver resolver;
     private final long ackTimeoutNanos;
@@ -82,6 +85,7 @@ public final class PeerLink {
     private final PeerHandshakeSettings handshake;
     private final Runnable unreachable;
     private final PeerSendQueue queue = new PeerSendQueue();
+    private final DirectFrameWriter direct = new DirectFrameWriter();
     private final AtomicBoolean draining = new AtomicBoolean();
     private final Runnable drain = this::drain;
 
@@ -130,7 +134,7 @@ public final class PeerLink {
     public PeerLink(
             String address,
             EventLoop loop,
-            Class<? extends SocketChannel> channelType,
+            ChannelFactory<? extends SocketChannel> channels,
             @Nullable InetAddress from,
             HostResolver resolver,
             long ackTimeoutNanos,
@@ -139,7 +143,7 @@ public final class PeerLink {
             Runnable unreachable) {
         this.address = address;
         this.loop = loop;
-        this.channelType = channelType;
+        this.channels = channels;
         this.from = from;
         this.resolver = resolver;
         this.ackTimeoutNanos = ackTimeoutNanos;
@@ -149,9 +153,14 @@ public final class PeerLink {
         this.usesSecret = handshake.hasSecret();
     }
 
-    /** Queues a frame, or drops it if its lane is full. May be called from any thread. */
+    /** Sends or queues a frame, or drops it if its lane is full. May be called from any thread. */
     public void send(Lane lane, OutboundFrame frame) {
-        if (queue.offer(lane, frame) && !draining.getAndSet(true)) {
+        boolean needsLoop;
+        // The event loop ends the direct writes before it takes a frame from the queue, so no frame overtakes another.
+        synchronized (queue) {
+            needsLoop =  queue.isEmpty() && direct.tryWrite(frame) ? direct.hasRemainder() : queue.offer(lane, frame);
+        }
+        if (needsLoop && !draining.getAndSet(true)) {
             execute(drain);
         }
     }
@@ -179,6 +188,7 @@ public final class PeerLink {
         execute(() -> {
             drain();
             closed = true;
+            ReferenceCountUtil.release(direct.revoke());
             queue.clear();
             if (channel != null) {
                 channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
@@ -246,7 +256,7 @@ public final class PeerLink {
     private ChannelFuture connect(InetSocketAddress place) {
         Bootstrap bootstrap = new Bootstrap()
                 .group(loop)
-                .channel(channelType)
+                .channelFactory(channels)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_WATER_MARK)
@@ -302,6 +312,7 @@ public final class PeerLink {
         connector = null;
         channel = null;
         frame = null;
+        ReferenceCountUtil.release(direct.revoke());
         retryAt = System.nanoTime() + backoffNanos;
         backoffNanos = Math.min(2 * backoffNanos, MAX_BACKOFF_NANOS);
         queue.clear();
@@ -312,6 +323,7 @@ public final class PeerLink {
     }
 
     private void acknowledged() {
+        direct.expire(); // The next frame begins the wait for the next acknowledgement.
         probesLeft = MAX_PROBES;
         waitingSince = 0;
         unresponsiveAddress = null;
@@ -329,15 +341,24 @@ public final class PeerLink {
             closeConnection(to, "the peer acknowledges nothing");
             return;
         }
-        ByteBuf piece = to.isWritable() ? nextChunk(to) : null;
+        ByteBuf piece = direct.revoke();
+        if (piece == null && to.isWritable()) {
+            piece = nextChunk(to);
+        }
         if (piece != null && waitingSince == 0) {
             waitingSince = System.nanoTime();
         }
+        ChannelFuture last = null;
         while (piece != null) {
-            to.write(piece, to.voidPromise());
+            last = to.write(piece).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
             piece = to.isWritable() ? nextChunk(to) : null;
         }
         to.flush();
+        if (last != null && last.isSuccess() && frame == null && to == channel && to instanceof SharedSocketChannel idle) {
+            // After this deadline, frames pass through this method again, which notices a missing acknowledgement.
+            long timeout = name == null ? ackTimeoutNanos : Math.min(ackTimeoutNanos, MOVED_PEER_ACK_TIMEOUT_NANOS);
+            direct.allow(idle, waitingSince + timeout);
+        }
     }
 
     /** Whether the peer connects from a host other than the one this link is connected to. */

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PeerSendQueue {
     private final Map<Lane, LaneQueue> lanes = new EnumMap<>(Lane.class);
+    private int frames;
 
     PeerSendQueue() {
         for (Lane lane : Lane.values()) {
@@ -29,7 +30,9 @@ final class PeerSendQueue {
 
     /** Adds a frame; returns false if its lane is full. */
     synchronized boolean offer(Lane lane, OutboundFrame frame) {
-        return queue(lane).offer(frame);
+        boolean isAdded = queue(lane).offer(frame);
+        frames += isAdded ? 1 : 0;
+        return isAdded;
     }
 
     /** Returns the frame to send next; null for none. */
@@ -37,13 +40,19 @@ final class PeerSendQueue {
         for (LaneQueue queue : lanes.values()) {
             OutboundFrame frame = queue.poll();
             if (frame != null) {
+                frames--;
                 return frame;
             }
         }
         return null;
     }
 
+    synchronized boolean isEmpty() {
+        return frames == 0;
+    }
+
     synchronized void clear() {
+        frames = 0;
         lanes.values().forEach(LaneQueue::clear);
     }
 
