@@ -292,7 +292,7 @@ public final class CommandProcessingFixture {
         LogEntry entry = entry(
                 Arrays.stream(operations).map(o -> o.command()).toList(),
                 Arrays.stream(operations).map(QueuedClientCommand::origin).toList());
-        machines.apply(List.of(entry), List.<QueuedClientCommand[]>of(operations));
+        machines.apply(List.of(entry), List.<QueuedClientCommand[]>of(operations), true);
         return entry;
     }
 
@@ -337,7 +337,7 @@ public final class CommandProcessingFixture {
         log.add(entry);
         List<QueuedClientCommand[]> none = new ArrayList<>();
         none.add(null);
-        machines.apply(List.of(entry), none);
+        machines.apply(List.of(entry), none, true);
         return entry;
     }
 
@@ -347,7 +347,7 @@ public final class CommandProcessingFixture {
                 Arrays.stream(commands).map(CommandProcessingFixture::command).toList(), List.of());
         List<QueuedClientCommand[]> none = new ArrayList<>();
         none.add(null);
-        machines.apply(List.of(entry), none);
+        machines.apply(List.of(entry), none, true);
         return entry;
     }
 
@@ -375,7 +375,7 @@ public final class CommandProcessingFixture {
         List<LogEntry> again = log.subList((int) index, log.size());
         List<QueuedClientCommand[]> none = new ArrayList<>();
         again.forEach(entry -> none.add(null));
-        machines.apply(List.copyOf(again), none);
+        machines.apply(List.copyOf(again), none, true);
     }
 
     private final class FixtureEnvironment implements NodeEnvironment {

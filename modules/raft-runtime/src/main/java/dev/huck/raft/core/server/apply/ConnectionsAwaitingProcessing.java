@@ -87,6 +87,10 @@ final class ConnectionsAwaitingProcessing {
         }
     }
 
+    boolean hasDeferred() {
+        return !deferred.isEmpty();
+    }
+
     void forEachDeferred(Consumer<ReplyQueue> action) {
         deferred.forEach(action);
     }

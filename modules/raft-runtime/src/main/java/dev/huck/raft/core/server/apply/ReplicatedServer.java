@@ -114,7 +114,7 @@ public final class ReplicatedServer implements ReplicatedMachine {
         for (RequestContext context : contexts) {
             local.add(ClientRequestProcessor.requestsOf(context));
         }
-        runner.apply(entries, local);
+        runner.apply(entries, local, !traits.hasPeerMessages() || requests.awaitsEntries());
     }
 
     @Override

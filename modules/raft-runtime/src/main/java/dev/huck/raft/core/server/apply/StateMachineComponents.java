@@ -50,6 +50,7 @@ final class StateMachineComponents {
 
     final EventThread thread;
     final BatchExecutor inbox;
+    final ApplyBatcher applyBatcher;
     final StateMachineStartup startup;
     final StateMachineHealth health;
     final StatePersistence persistence;
@@ -94,6 +95,7 @@ final class StateMachineComponents {
         thread.enableDeferring();
         BatchingQueue<Runnable> tasks = new BatchingQueue<>(thread, MAX_TASKS_PER_BATCH, batchHandler);
         inbox = new BatchExecutor(thread, tasks::post);
+        applyBatcher = new ApplyBatcher(thread, tasks);
         startup = new StateMachineStartup(env, state, tasks, shared.authenticator());
         WriteExecutor executor =
                 new WriteExecutor(() -> state.clients().schemas().recorded());

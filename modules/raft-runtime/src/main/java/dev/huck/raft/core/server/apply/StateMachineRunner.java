@@ -316,26 +316,41 @@ public final class StateMachineRunner implements RequestOutcomes {
         return defaultConsistency;
     }
 
-    /** @param operations for each entry, the requests of this node's clients, indexed by ordinal; null if it has none */
-    public void apply(List<LogEntry> committed, List<? extends @Nullable ClientRequest @Nullable []> operations) {
+    /**
+     * Queues committed entries.
+     *
+     * @param operations for each entry, the requests of this node's clients, indexed by ordinal; null if it has none
+     * @param isAwaited false if the entries may wait briefly for further entries
+     */
+    public void apply(
+            List<LogEntry> committed,
+            List<? extends @Nullable ClientRequest @Nullable []> operations,
+            boolean isAwaited) {
         commitListener.accept(committed);
-        inbox.execute(() -> {
-            for (int i = 0; i < committed.size(); i++) {
-                try {
-                    Machine before = state.machine();
-                    parts.entries.apply(committed.get(i), operations.get(i));
-                    if (state.machine() != before) {
-                        // An entry that raises the version may replace the instance, which then has no key listener.
-                        parts.keyTracker.onStateReplaced();
-                    }
-                    parts.persistence.checkVersion();
-                } catch (IncompatibleProgramException e) {
-                    parts.health.stopForProgram(e);
+        long bytes = 0;
+        for (int i = 0; i < committed.size(); i++) {
+            bytes += committed.get(i).cost();
+        }
+        parts.applyBatcher.submit(() -> applyEntries(committed, operations), bytes, isAwaited );
+    }
+
+    private void applyEntries(
+            List<LogEntry> committed, List<? extends @Nullable ClientRequest @Nullable []> operations) {
+        for (int i = 0; i < committed.size(); i++) {
+            try {
+                Machine before = state.machine();
+                parts.entries.apply(committed.get(i), operations.get(i));
+                if (state.machine() != before) {
+                    // An entry that raises the version may replace the instance, which then has no key listener.
+                    parts.keyTracker.onStateReplaced();
                 }
-                parts.keyTracker.sendInvalidations();
-                parts.persistence.commitIfDue(committed.get(i));
+                parts.persistence.checkVersion();
+            } catch (IncompatibleProgramException e) {
+                parts.health.stopForProgram(e);
             }
-        });
+            parts.keyTracker.sendInvalidations();
+            parts.persistence.commitIfDue(committed.get(i));
+        }
     }
 
     @Override
@@ -529,6 +544,7 @@ public final class StateMachineRunner implements RequestOutcomes {
         parts.pubSub.endBatch();
         parts.subscriberReporter.endBatch();
         parts.heap.endBatch();
+        parts.applyBatcher.endBatch(positionChanged, hasWaitingClients());
         if (parts.users.pollChanged()) {
             clients.recheckPermissions();
         }
@@ -554,6 +570,12 @@ public final class StateMachineRunner implements RequestOutcomes {
         if (state.outOfServiceError() == null) {
             parts.persistence.endBatch(parts.startup.hasReplayedLog());
         }
+    }
+
+    private boolean hasWaitingClients() {
+        return parts.pending.hasDeferred()
+                || parts.keyTracker.hasClients()
+                || parts.pubSub.subscriptions().hasReceivers();
     }
 
     public void onLocalDivergence(long index, long base, boolean again) {

@@ -14,16 +14,16 @@ import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.entry.SyncedEntries;
-import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedCommand;
+import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.platform.env.BatchExecutor;
 import dev.huck.raft.core.platform.env.ClusterClock;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.server.forwarding.ApplyLagTracker;
 import dev.huck.raft.core.server.forwarding.ForwardingClient;
-import dev.huck.raft.core.server.forwarding.ForwardingServer;
 import dev.huck.raft.core.server.forwarding.ForwardingServer.AppendedWrite;
+import dev.huck.raft.core.server.forwarding.ForwardingServer;
 import dev.huck.raft.core.server.request.ClientRequest;
 import dev.huck.raft.core.server.request.ReplicationErrors;
 import dev.huck.raft.core.server.request.RequestOutcomes;
@@ -632,6 +632,11 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
     /** Whether no request waits here or at the leader. Approximate on any other thread than the event loop's. */
     public boolean isIdle() {
         return forwarder.isEmpty() && writes.isEmpty() && reorderer.isEmpty();
+    }
+
+    /** Whether this node leads, or has a write that a committed entry may answer. */
+    public boolean awaitsEntries() {
+        return state().isLeader() || !isIdle();
     }
 
     /** Returns the bytes of forwarded commands in flight to the leader, excluding the newest command. */

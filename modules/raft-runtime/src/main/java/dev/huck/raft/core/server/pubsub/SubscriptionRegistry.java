@@ -97,6 +97,16 @@ public final class SubscriptionRegistry implements SubscriberCounts {
         onCountChanged = listener;
     }
 
+    /** Whether this node has a subscriber, a listener or a monitor. */
+    public boolean hasReceivers() {
+        for (Map<ByteBuffer, Set<Subscriber>> names : all.values()) {
+            if (!names.isEmpty()) {
+                return true;
+            }
+        }
+        return !listeners.isEmpty() || !monitors.isEmpty();
+    }
+
     /** Returns a copy of the bytes of a channel name or pattern. */
     public static byte[] bytes(ByteBuffer name) {
         byte[] bytes = new byte[name.remaining()];

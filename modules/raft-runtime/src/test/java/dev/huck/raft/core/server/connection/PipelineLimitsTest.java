@@ -77,7 +77,7 @@ final class PipelineLimitsTest {
         CommandProcessingFixture other = new CommandProcessingFixture();
         for (String command : List.of("RAFT SESSION OPEN", "RAFT SESSION DO 1000 1 1 swap")) {
             client.send(command);
-            other.machines.apply(List.of(shell.commitAll()), Collections.singletonList(null));
+            other.machines.apply(List.of(shell.commitAll()), Collections.singletonList(null), true);
         }
         assertTrue(client.received().length() > 1 << 20);
         client.send("RAFT SESSION DO 1000 1 1 swap");

@@ -278,7 +278,7 @@ final class StateMachineFaultTest {
         LogEntry newer = new LogEntry(1, 1, new byte[] {99, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0});
         java.util.ArrayList<QueuedClientCommand[]> none = new java.util.ArrayList<>();
         none.add(null);
-        shell.machines.apply(List.of(newer), none);
+        shell.machines.apply(List.of(newer), none, true);
         shell.manualThread.run();
         assertEquals(0, shell.machines.appliedIndex());
         assertTrue(shell.loop.calls.get(0).startsWith("failed 1 "));
@@ -301,7 +301,7 @@ final class StateMachineFaultTest {
     @Test
     void undecodableEntryTakesMachineOutOfService() {
         LogEntry unreadable = new LogEntry(1, shell.term, new byte[] {LogEntryCodec.CONFIGURATION});
-        shell.machines.apply(List.of(unreadable), Collections.singletonList(null));
+        shell.machines.apply(List.of(unreadable), Collections.singletonList(null), true);
         assertThrows(RuntimeException.class, shell.manualThread::run);
         assertTrue(count().startsWith("-MACHINE this node has failed"));
     }

@@ -94,7 +94,7 @@ class KeyTrackerTest {
         assertEquals("+all", client.received());
 
         assertEquals(":1", client.read(Consistency.LOW, "get a").received());
-        follower.machines.apply(List.of(leader.commit("inc a")), Collections.singletonList(null));
+        follower.machines.apply(List.of(leader.commit("inc a")), Collections.singletonList(null), true);
         assertEquals("+a", client.received());
     }
 

@@ -121,7 +121,7 @@ class PubSubTest {
         Configuration configuration = new Configuration(1, List.of(old), Configuration.Settings.DEFAULT);
         List<QueuedClientCommand[]> none = new ArrayList<>();
         none.add(null);
-        shell.machines.apply(List.of(new LogEntry(1, 1, LogEntryCodec.configuration(1, configuration))), none);
+        shell.machines.apply(List.of(new LogEntry(1, 1, LogEntryCodec.configuration(1, configuration))), none, true);
         shell.manualThread.run();
         assertTrue(received(shell.connect().send("publish news a")).startsWith("-ERR messages need all members"));
     }
