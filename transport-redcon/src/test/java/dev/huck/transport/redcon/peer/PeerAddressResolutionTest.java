@@ -47,7 +47,7 @@ class PeerAddressResolutionTest {
     /** A pod's old address may now belong to another pod, which accepts the connection but discards the frames. */
     @Test
     void addressThatBelongsToAnotherNodeIsTriedLast() throws Exception {
-        IoThreads threads = IoThreads.open();
+        IoThreads threads = IoThreads.openForLinks();
         try (TransportFixture wrong = at("127.0.0.2");
                 TransportFixture right =
                         new TransportFixture(TransportFixture.options().address("127.0.0.3:" + port(wrong)), true)) {

@@ -204,7 +204,7 @@ class PeerLinkTest {
 
     @Test
     void linkIsClosedIfThePeerAcknowledgesNothing() throws Exception {
-        IoThreads threads = IoThreads.open();
+        IoThreads threads = IoThreads.openForLinks();
         HostResolver resolver = new HostResolver();
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             long silence = TimeUnit.MILLISECONDS.toNanos(200);
