@@ -87,9 +87,12 @@ public record Ratio(double median, double low, double high) {
     @Override
     public String toString() {
         if (!hasInterval()) {
-            return String.format(Locale.ROOT, "%.2f", median);
+            return format(median);
         }
-        return String.format(
-                Locale.ROOT, "%.2f (%.2f to %.2f%s)", median, low, high, includes(1) ? ": no difference seen" : "");
+        return format(median) + " (" + format(low) + " to " + format(high) + (includes(1) ? ": no difference seen)" : ")");
+    }
+
+    private static String format(double ratio) {
+        return String.format(Locale.ROOT, ratio < 0.1 ? "%.3f" : ratio < 10 ? "%.2f" : "%.1f", ratio);
     }
 }

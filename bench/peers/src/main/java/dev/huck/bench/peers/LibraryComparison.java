@@ -64,11 +64,11 @@ record LibraryComparison(Path folder, List<Integer> outstanding, LibrarySetup su
                     try {
                         measure(turns, own, groups.get(i), i == 0, report);
                     } catch (IOException e) {
-                        String failure = "round " + round + " of " + groups.get(i).setups() + ": " + e.getMessage();
-                        System.err.println(failure);
-                        report.addFailure(failure);
+                        report.addFailure("round " + round + " of " + groups.get(i).setups() + ": " + e.getMessage());
                     }
                 }
+            } catch (IOException e) {
+                report.addFailure("round " + round + " of " + subject + ": " + e.getMessage());
             }
         }
         return report;

@@ -50,6 +50,7 @@ final class LibraryComparisonReport {
 
     /** Records that a round failed; the measurements that the round completed still count. */
     void addFailure(String what) {
+        System.err.println(what);
         failures.add(what);
     }
 

@@ -69,14 +69,19 @@ record LibrarySections(Path folder, MeasurementPlan plan) {
     /** Compares the default log store and durability with the others; a brief plan changes only one of the two. */
     ReportSection stores() throws IOException {
         List<LibrarySetup> setups = new ArrayList<>(List.of(LibrarySetup.of(HUCK_LMDB), LibrarySetup.of(HUCK_CHRONICLE)));
-        for (BenchmarkedRaftLibrary store :
-                plan.isBrief() ? List.of(HUCK_SEGMENT) : List.of(HUCK_SEGMENT, HUCK_LMDB, HUCK_CHRONICLE)) {
-            for (String durability : List.of("medium", "low")) {
-                setups.add(new LibrarySetup(store, Map.of(BenchmarkedHuckNode.DURABILITY, durability)));
+        if (plan.isBrief()) {
+            setups.add(withDurability(HUCK_SEGMENT, "low"));
+        } else {
+            for (BenchmarkedRaftLibrary store : List.of(HUCK_SEGMENT, HUCK_LMDB, HUCK_CHRONICLE)) {
+                setups.addAll(List.of(withDurability(store, "medium"), withDurability(store, "low")));
             }
         }
         Group all = new Group(setups, plan.rounds(), plan.warmUp(), plan.seconds());
         return section("Log stores", "stores", new LibraryComparison(folder, List.of(1, HEAVY), HUCK, List.of(all)));
+    }
+
+    private static LibrarySetup withDurability(BenchmarkedRaftLibrary store, String durability) {
+        return new LibrarySetup(store, Map.of(BenchmarkedHuckNode.DURABILITY, durability));
     }
 
     /** Returns the goals that were measured. If a peer has several setups, the fastest one for each load counts. */

@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
         name = "huck-bench report",
         description = {
             "Measures the figures of the performance page in one run, and writes them as Markdown tables and SVG plots."
-                    + " About two hours, with --short 17 minutes.",
+                    + " About two hours, with --short 16 minutes.",
             "",
             "Each part replaces only its own files, and report.md joins the parts that the folder has. The exit code is 1"
                     + " if a measurement failed; a missed target is not a failure."
@@ -46,11 +46,11 @@ import picocli.CommandLine.Spec;
 public final class ReportCommand implements Callable<Integer> {
     /** The parts in the order in which they run, with their seconds of warm-up and of measurement in a short run. */
     private enum Part {
-        LIBRARIES(32, 9),
+        LIBRARIES(28, 10),
         STORES(12, 3),
-        SINGLE(24, 6),
-        THROUGHPUT(24, 6),
-        SHARDS(24, 3),
+        SINGLE(20, 6),
+        THROUGHPUT(20, 6),
+        SHARDS(18, 3),
         KEYS(0, 0);
 
         private final int shortWarmUp;
@@ -89,13 +89,13 @@ public final class ReportCommand implements Callable<Integer> {
     @Option(
             names = "--settling",
             paramLabel = "S",
-            description = "warm-up of each new cluster (default: 45; short: 12 to 32, by part)")
+            description = "warm-up of each new cluster (default: 45; short: 12 to 28, by part)")
     private @Nullable Integer settling;
 
     @Option(
             names = "--seconds",
             paramLabel = "S",
-            description = "measured time of each load on each cluster (default: 12; short: 3 to 9, by part)")
+            description = "measured time of each load on each cluster (default: 12; short: 3 to 10, by part)")
     private @Nullable Integer seconds;
 
     @Option(names = "--keys", paramLabel = "N", description = "keys in the part 'keys' (default: ${DEFAULT-VALUE})")
