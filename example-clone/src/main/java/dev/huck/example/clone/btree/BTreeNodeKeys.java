@@ -58,7 +58,8 @@ final class BTreeNodeKeys {
         this.third = bytes(prefix, 2 * Long.BYTES);
     }
 
-    private static BTreeNodeKeys of(byte[][] keys) {
+    /** Stores sorted keys. The result may keep the arrays of the keys. */
+    static BTreeNodeKeys of(byte[][] keys) {
         if (keys.length == 0) {
             return NONE;
         }

@@ -17,6 +17,11 @@ final class BTreeSubtreeCounts {
         return new BTreeSubtreeCounts(new long[] {only});
     }
 
+    static BTreeSubtreeCounts of(BTreeNode[] children) {
+        return new BTreeSubtreeCounts(
+                Arrays.stream(children).mapToLong(BTreeNode::entries).toArray());
+    }
+
     long get(int at) {
         return all[at];
     }

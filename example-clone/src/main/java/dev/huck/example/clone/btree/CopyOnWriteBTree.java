@@ -40,7 +40,7 @@ public final class CopyOnWriteBTree implements ReadableBTree {
     /** The total length of all keys and values. */
     private long bytes;
 
-    private final HumongousWaste waste = new HumongousWaste();
+    private HumongousWaste waste = new HumongousWaste();
 
     private final CopyOnWriteTracker captures = new CopyOnWriteTracker();
     /** The keys of the buffered writes, which are executed before any read. */
@@ -517,6 +517,20 @@ public final class CopyOnWriteBTree implements ReadableBTree {
         size = 0;
         bytes = 0;
         waste.clear();
+    }
+
+    /** Returns the epoch to record in new nodes. */
+    long epoch() {
+        return captures.epoch();
+    }
+
+    /** Gives an empty tree the nodes that a {@link BTreeBulkLoader} has built. */
+    void setContents(BTreeNode newRoot, long newBytes, HumongousWaste newWaste) {
+        prefetched = null;
+        root = newRoot;
+        size = newRoot.entries();
+        bytes = newBytes;
+        waste = newWaste;
     }
 
     private void removeAlongPath(BTreeNode node, int depth) {

@@ -1,5 +1,6 @@
 package dev.huck.example.clone.store;
 
+import dev.huck.example.clone.btree.BTreeBulkLoader;
 import dev.huck.example.clone.btree.BTreePrefixView;
 import dev.huck.example.clone.btree.CopyOnWriteBTree;
 import dev.huck.example.clone.btree.ReadableBTree;
@@ -74,6 +75,11 @@ public final class CollectionElementStore {
         return copy;
     }
 
+    /** Returns a loader for this store, which must be empty. Its keys begin with the {@link #prefix(long)}. */
+    BTreeBulkLoader loader() {
+        return new BTreeBulkLoader(tree);
+    }
+
     /** Returns a point-in-time view of all collections. */
     public CopyOnWriteBTree.CapturedView capture() {
         return tree.capture();
@@ -107,7 +113,7 @@ public final class CollectionElementStore {
     }
 
     /** Returns the lower seven bytes of the collection number. The highest byte is always 0. */
-    private static byte[] prefix(long collection) {
+    static byte[] prefix(long collection) {
         return Arrays.copyOfRange(
                 ByteBuffer.allocate(Long.BYTES).putLong(collection).array(), 1, Long.BYTES);
     }

@@ -70,13 +70,22 @@ public final class DatabaseContents {
             streamDeadlines.move(key, replaced.streamDeadline(), ExpiryIndex.NONE);
             dropElements(replaced, value);
         }
+        index(key, value, before, fieldsBefore);
+        keys.putMarked(key, value.encode());
+    }
+
+    /** Adds a new key to the indexes, but not to {@link #keys}. */
+    void index(byte[] key, StoredValue value) {
+        index(key, value, ExpiryIndex.NONE, ExpiryIndex.NONE);
+    }
+
+    private void index(byte[] key, StoredValue value, long deadlineBefore, long fieldDeadlineBefore) {
         if (value.kind() == StoredValue.DataType.STREAM) {
             streams.set((int) KeyHash.of(key, HASH_BITS));
             streamDeadlines.move(key, ExpiryIndex.NONE, value.streamDeadline());
         }
-        deadlines.move(key, before, value.deadline());
-        fieldDeadlines.move(key, fieldsBefore, value.firstFieldDeadline());
-        keys.putMarked(key, value.encode());
+        deadlines.move(key, deadlineBefore, value.deadline());
+        fieldDeadlines.move(key, fieldDeadlineBefore, value.firstFieldDeadline());
     }
 
     /** Changes the content of a collection and keeps its expiry time. */

@@ -1,5 +1,6 @@
 package dev.huck.example.clone.store;
 
+import dev.huck.example.clone.btree.BTreeBulkLoader;
 import dev.huck.example.clone.btree.CopyOnWriteBTree;
 import java.nio.ByteBuffer;
 import java.util.random.RandomGenerator;
@@ -59,7 +60,7 @@ public final class KeyAccessStats {
         return encoded == null ? null : decode(encoded);
     }
 
-    static AccessRecord decode(byte[] encoded) {
+    private static AccessRecord decode(byte[] encoded) {
         long bits = ByteBuffer.wrap(encoded).getLong();
         return new AccessRecord(bits >>> Byte.SIZE, (int) (bits & MAX_FREQUENCY));
     }
@@ -70,6 +71,11 @@ public final class KeyAccessStats {
                 ByteBuffer.allocate(RECORD_BYTES)
                         .putLong(use.millis << Byte.SIZE | use.frequency)
                         .array());
+    }
+
+    /** Returns a loader of encoded records. There must be no records yet. */
+    BTreeBulkLoader loader() {
+        return new BTreeBulkLoader(records);
     }
 
     void remove(byte[] key) {

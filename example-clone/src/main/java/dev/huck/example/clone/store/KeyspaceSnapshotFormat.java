@@ -1,6 +1,6 @@
 package dev.huck.example.clone.store;
 
-import dev.huck.example.clone.btree.BTreePrefixView;
+import dev.huck.example.clone.btree.BTreeBulkLoader;
 import dev.huck.example.clone.btree.CopyOnWriteBTree;
 import dev.huck.raft.api.CommandException;
 import java.io.DataInput;
@@ -140,31 +140,51 @@ public final class KeyspaceSnapshotFormat {
     }
 
     private static void readKeys(DataInput in, int version, DatabaseContents contents) throws IOException {
-        long count = in.readLong();
-        byte[] last = null;
+        BTreeBulkLoader keys = new BTreeBulkLoader(contents.keys);
+        BTreeBulkLoader elements = contents.elements.loader();
+        long count = readCount(in);
         for (long i = 0; i < count; i++) {
             byte[] key = readBytes(in, in.readInt());
-            if (last != null && Arrays.compareUnsigned(last, key) >= 0) {
-                throw new IOException("entry " + i + " of the snapshot is out of order");
-            }
             int length = in.readInt();
-            boolean marked = length == MARKED && version >= TYPES_VERSION;
-            contents.put(key, marked ? readMarked(in, contents.elements) : StoredValue.plain(readBytes(in, length)));
-            last = key;
+            StoredValue value = length == MARKED && version >= TYPES_VERSION
+                    ? readMarked(in, contents.elements, elements)
+                    : StoredValue.plain(readBytes(in, length));
+            if (value.isPlain()) {
+                requireInOrder(keys.append(key, value.content(), false), "entry", i);
+            } else {
+                requireInOrder(keys.append(key, value.encode(), true), "entry", i);
+                contents.index(key, value);
+            }
         }
-        if (contents.keys.size() != count) {
-            throw new IOException("the snapshot has " + contents.keys.size() + " entries instead of " + count);
-        }
+        keys.finish();
+        elements.finish();
     }
 
     private static void readAccessStats(DataInput in, KeyAccessStats uses) throws IOException {
-        for (long left = in.readLong(); left > 0; left--) {
+        BTreeBulkLoader records = uses.loader();
+        long count = readCount(in);
+        for (long i = 0; i < count; i++) {
             byte[] key = readBytes(in, in.readInt());
             byte[] accessRecord = readBytes(in, in.readInt());
             if (accessRecord.length != KeyAccessStats.RECORD_BYTES) {
                 throw new IOException("an access record of " + accessRecord.length + " bytes in the snapshot");
             }
-            uses.put(key, KeyAccessStats.decode(accessRecord));
+            requireInOrder(records.append(key, accessRecord, false), "access record", i);
+        }
+        records.finish();
+    }
+
+    private static long readCount(DataInput in) throws IOException {
+        long count = in.readLong();
+        if (count < 0) {
+            throw new IOException("a count of " + count + " in the snapshot");
+        }
+        return count;
+    }
+
+    private static void requireInOrder(boolean isInOrder, String what, long position) throws IOException {
+        if (!isInOrder) {
+            throw new IOException(what + " " + position + " of the snapshot is out of order");
         }
     }
 
@@ -181,7 +201,8 @@ public final class KeyspaceSnapshotFormat {
         return settings;
     }
 
-    private static StoredValue readMarked(DataInput in, CollectionElementStore all) throws IOException {
+    private static StoredValue readMarked(DataInput in, CollectionElementStore all, BTreeBulkLoader elements)
+            throws IOException {
         int code = in.readUnsignedByte();
         StoredValue.DataType kind = StoredValue.DataType.of(code);
         if (kind == null) {
@@ -198,10 +219,13 @@ public final class KeyspaceSnapshotFormat {
         if (value.content().length < Long.BYTES) {
             throw new IOException("a " + kind.typeName + " that is cut off in the snapshot");
         }
+        // Collection numbers ascend, so the elements of all collections arrive in the order of their tree.
         long collection = all.create();
-        BTreePrefixView elements = all.collection(collection);
-        for (long left = in.readLong(); left > 0; left--) {
-            elements.put(readBytes(in, in.readInt()), readBytes(in, in.readInt()));
+        byte[] prefix = CollectionElementStore.prefix(collection);
+        long count = readCount(in);
+        for (long i = 0; i < count; i++) {
+            byte[] key = readAfter(prefix, in, in.readInt());
+            requireInOrder(elements.append(key, readBytes(in, in.readInt()), false), "collection element", i);
         }
         return value.withCollection(collection);
     }
@@ -219,12 +243,23 @@ public final class KeyspaceSnapshotFormat {
     }
 
     private static byte[] readBytes(DataInput in, int length) throws IOException {
+        byte[] bytes = new byte[checkLength(length)];
+        in.readFully(bytes);
+        return bytes;
+    }
+
+    /** Reads a string, and returns it with a prefix. */
+    private static byte[] readAfter(byte[] prefix, DataInput in, int length) throws IOException {
+        byte[] bytes = Arrays.copyOf(prefix, prefix.length + checkLength(length));
+        in.readFully(bytes, prefix.length, length);
+        return bytes;
+    }
+
+    private static int checkLength(int length) throws IOException {
         if (length < 0 || length > StoredValue.MAX_LENGTH) {
             throw new IOException("a string of " + length + " bytes in the snapshot");
         }
-        byte[] bytes = new byte[length];
-        in.readFully(bytes);
-        return bytes;
+        return length;
     }
 
     /**
