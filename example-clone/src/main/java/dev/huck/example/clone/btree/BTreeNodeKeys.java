@@ -126,6 +126,20 @@ final class BTreeNodeKeys {
         return heads.length;
     }
 
+    /** Reads each cache line of the key heads. */
+    int touchHeads() {
+        long sum = 0;
+        for (int i = HEADS_PER_CACHE_LINE - 1; i < count; i += HEADS_PER_CACHE_LINE) {
+            sum += heads[i];
+        }
+        return (int) sum;
+    }
+
+    /** Reads the memory of the key at an index, which may be the end, so that it is in the CPU cache for an insert. */
+    int touchKey(int at) {
+        return all.touch(at);
+    }
+
     /** Marks these keys as shared with a copy of their tree node, so that any later change copies them first. */
     BTreeNodeKeys markShared() {
         isShared = true;

@@ -330,11 +330,14 @@ public final class CopyOnWriteBTree implements ReadableBTree {
             }
             prefetch(nodes);
         }
+        int sum = 0;
+        for (BTreeNode leaf : nodes) {
+            sum += leaf.keys.touchHeads();
+        }
         int[] indexes = new int[nodes.length];
         for (int i = 0; i < nodes.length; i++) {
             indexes[i] = nodes[i].keys.find(keys[i]);
         }
-        int sum = 0;
         for (int i = 0; i < nodes.length; i++) {
             sum += ((BTreeLeafNode) nodes[i]).values.touch(indexes[i] < 0 ? -indexes[i] - 1 : indexes[i]);
         }
@@ -347,10 +350,13 @@ public final class CopyOnWriteBTree implements ReadableBTree {
         int[] indexes = findTogether(bufferedKeys, nodes);
         BTreeNodeKeys[] keys = new BTreeNodeKeys[bufferedCount];
         int[] counts = new int[bufferedCount];
+        int sum = 0;
         for (int i = 0; i < bufferedCount; i++) {
             keys[i] = nodes[i].keys;
             counts[i] = keys[i].count();
+            sum += indexes[i] < 0 ? keys[i].touchKey(-indexes[i] - 1) : 0;
         }
+        prefetchSink = sum;
         for (int i = 0; i < bufferedCount; i++) {
             BTreeLeafNode leaf = (BTreeLeafNode) nodes[i];
             // An earlier write of this batch may have split this leaf or added a key to it.
