@@ -73,6 +73,7 @@ import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.KeyListener;
@@ -80,6 +81,7 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.ReplicationInfo;
 import dev.huck.raft.api.Sharding;
+import dev.huck.raft.api.ShortReads;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.UnescapedErrors;
 import dev.huck.raft.api.VersionRange;
@@ -93,10 +95,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine of the Redis clone: the keys, their values and the Redis commands that work on them. */
-public final class CloneMachine implements Machine, UnescapedErrors {
+public final class CloneMachine implements Machine, ShortReads, UnescapedErrors {
+
+    /** A fast command takes a time in proportion to its arguments, as {@code MGET} does. */
+    private static final int MAX_SHORT_READ_ARGUMENTS = 32;
+
+    private static final int MAX_SHORT_READ_BYTES = 4 << 10;
     private final CommandVersionGate versionGate = new CommandVersionGate();
     private final ScanCursors scanCursors = new ScanCursors(versionGate);
     private final ReadOnlyMode readOnly = new ReadOnlyMode();
@@ -115,6 +124,9 @@ public final class CloneMachine implements Machine, UnescapedErrors {
     private final ShardCheckCommands shardCheck;
     private final CloneSharding sharding;
     private final CommandTable commands;
+
+    /** The names of the commands with Redis's flag {@code fast}. */
+    private final Set<String> fastCommands;
     /** The number of key changes that the newest snapshot of this node contains. Not replicated. */
     private volatile long savedChanges;
 
@@ -146,6 +158,10 @@ public final class CloneMachine implements Machine, UnescapedErrors {
         shardCheck = new ShardCheckCommands(database, sharding::isShared, ClientTransaction::firstWatchedKey);
         WriteGrowthLimiter growth = new WriteGrowthLimiter(database);
         commands = table(readyKeys, growth).withOwner(this);
+        fastCommands = commands.specs().stream()
+                .filter(spec -> spec.flags().contains("fast"))
+                .map(CommandSpec::name)
+                .collect(Collectors.toSet());
         heapSize = new HeapSizeProposer(database, commands, heap, System::nanoTime);
         database.memoryGuard().setNeedsReservation(growth::isInShortWrite);
         memory.setCommandTable(commands);
@@ -209,6 +225,14 @@ public final class CloneMachine implements Machine, UnescapedErrors {
     @Override
     public void prefetch(List<Command> reads) {
         database.prefetch(reads);
+    }
+
+    @Override
+    public boolean isShort(Command read) {
+        return read.count() <= MAX_SHORT_READ_ARGUMENTS
+                && read.encodedLength() <= MAX_SHORT_READ_BYTES
+                && fastCommands.contains(read.name())
+                && !database.hasLongValues();
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.ShortReads;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.WriteContext;
 import java.io.DataInput;
@@ -16,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** People enter a raffle, and a winner is drawn at most once a minute. */
-class Raffle implements Machine {
+class Raffle implements Machine, ShortReads {
     private final List<String> names = new ArrayList<>();
     private Instant last = Instant.EPOCH;
 
@@ -26,6 +27,7 @@ class Raffle implements Machine {
                 reply.integer(names.size());
             })
             .write("draw", arity(0), (context, command, reply) -> reply.value(draw(context)))
+            .read("count", arity(0), (context, command, reply) -> reply.integer(names.size()))
             .build();
 
     String draw(WriteContext context) {
@@ -34,6 +36,11 @@ class Raffle implements Machine {
         }
         last = context.now();
         return names.remove(context.random().nextInt(names.size()));
+    }
+
+    @Override
+    public boolean isShort(Command read) {
+        return read.name().equals("count");
     }
 
     @Override

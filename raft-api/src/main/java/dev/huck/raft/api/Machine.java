@@ -11,8 +11,8 @@ import java.util.function.UnaryOperator;
  * A replicated state machine: the part of a Huck application that you write.
  *
  * <p>Every node of the cluster applies the same commands in the same order. Only the state machine's thread accesses
- * the replicated data, so the code needs no locks. The node creates a new instance, with the supplier passed to
- * {@link Node#open}, whenever it restores a snapshot.
+ * the replicated data, so the code needs no locks; with {@link ShortReads}, another thread may take its place. The node
+ * creates a new instance, with the supplier passed to {@link Node#open}, whenever it restores a snapshot.
  *
  * <p><b>Determinism.</b> The effect and the result of a write's {@code mutate} function must depend only on the data,
  * the command and its {@link WriteContext}: no system clock, no random numbers of your own, no iteration order that

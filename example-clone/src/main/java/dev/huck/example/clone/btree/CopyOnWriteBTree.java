@@ -169,6 +169,11 @@ public final class CopyOnWriteBTree implements ReadableBTree {
         return waste.bytes(heapBytes);
     }
 
+    /** Whether a value is longer than about half a megabyte. Such a value is never among the buffered writes. */
+    public boolean hasLongValues() {
+        return waste.hasLongValues();
+    }
+
     /** Captures a point-in-time view in constant time. The caller must release the view. */
     public CapturedView capture() {
         flushWrites();

@@ -12,6 +12,7 @@ final class HumongousWaste {
 
     private long inSmallRegions;
     private long inLargeRegions;
+    private long longValues;
 
     void add(int length) {
         count(length, 1);
@@ -23,6 +24,7 @@ final class HumongousWaste {
 
     private void count(int length, int sign) {
         if (length > SMALL_REGION_BYTES / 2 - ARRAY_HEADER_BYTES) {
+            longValues += sign;
             inSmallRegions += sign * waste(length, SMALL_REGION_BYTES);
             inLargeRegions += sign * waste(length, LARGE_REGION_BYTES);
         }
@@ -33,8 +35,12 @@ final class HumongousWaste {
         return bytes > regionBytes / 2 ? Math.floorMod(-bytes, regionBytes) : 0;
     }
 
+    boolean hasLongValues() {
+        return longValues > 0;
+    }
+
     void removeAll(BTreeNode node) {
-        if (inSmallRegions == 0 && inLargeRegions == 0) {
+        if (!hasLongValues()) {
             return;
         }
         for (int at = 0; at < node.size(); at++) {
@@ -49,6 +55,7 @@ final class HumongousWaste {
     void clear() {
         inSmallRegions = 0;
         inLargeRegions = 0;
+        longValues = 0;
     }
 
     long bytes(long heapBytes) {

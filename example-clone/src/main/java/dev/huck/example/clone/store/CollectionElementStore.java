@@ -104,6 +104,10 @@ public final class CollectionElementStore {
         return tree.estimatedBytes();
     }
 
+    boolean hasLongValues() {
+        return tree.hasLongValues();
+    }
+
     long wastedBytes(long heapBytes) {
         return tree.wastedBytes(heapBytes);
     }

@@ -704,6 +704,16 @@ public final class Database {
         return estimatedBytes(all) + (hidden == null ? 0 : estimatedBytes(hidden));
     }
 
+    /** Whether any string or element is so long that copying it may take milliseconds. */
+    public boolean hasLongValues() {
+        for (DatabaseContents contents : all) {
+            if (contents != null && (contents.keys.hasLongValues() || contents.elements.hasLongValues())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private long wastedBytes() {
         return wastedBytes(all) + (hidden == null ? 0 : wastedBytes(hidden));
     }

@@ -44,6 +44,11 @@ public final class ManualEventThread implements EventThread {
         }
     }
 
+    /** Runs only the oldest queued task. */
+    public void runNext() {
+        next().run();
+    }
+
     private synchronized Runnable next() {
         return tasks.poll();
     }

@@ -64,6 +64,11 @@ public final class BatchingQueue<T> {
         queue.add(item);
     }
 
+    /** Whether no item waits for a batch. May be called by any thread. */
+    public boolean isEmpty() {
+        return queue.isEmpty();
+    }
+
     /** Wakes the consumer thread if there are items. May be called by any thread. */
     public void wake() {
         if (!scheduled.get() && !queue.isEmpty() && !defer()) {

@@ -4,6 +4,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.ShortReads;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
@@ -45,6 +46,7 @@ final class ReadExecutor {
     /** A processor handles about this many cache misses at a time. */
     private static final int PREFETCHED_READS = 16;
 
+    private static final ShortReads NO_SHORT_READS = read -> false;
     private static final List<String> METRIC_NAMES = List.of("reads_low", "reads_medium", "reads_high");
 
     /** The reads that the metrics don't count yet, by the position of their metric's name. */
@@ -112,6 +114,20 @@ final class ReadExecutor {
 
     private static boolean needsPrefetch(QueuedClientCommand operation) {
         return operation instanceof QueuedRead read && !read.isPrefetched && read.state() == OperationState.READY;
+    }
+
+    /**
+     * Whether an operation is a read that is ready, and that any thread may run in the state machine thread's place.
+     */
+    boolean isShort(QueuedClientCommand operation) {
+        return operation instanceof QueuedRead read
+                && read.mayBeShort
+                && read.state() == OperationState.READY
+                && state.outOfServiceError() == null
+                && state.machine()
+                        .capability(ShortReads.class)
+                        .orElse(NO_SHORT_READS)
+                        .isShort(Objects.requireNonNull(read.command()));
     }
 
     /** Adds the reads of a batch to the metrics. */

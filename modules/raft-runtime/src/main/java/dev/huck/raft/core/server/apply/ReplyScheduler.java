@@ -326,6 +326,15 @@ public final class ReplyScheduler {
             reads.staleness().applied(state.index());
             pending.touchDeferred();
         }
+        answerTouched(false);
+    }
+
+    /**
+     * Answers the operations of the touched connections that are ready, and flushes the replies.
+     *
+     * @param onlyShortReads whether anything but a short read is left to an ordinary batch
+     */
+    void answerTouched(boolean onlyShortReads) {
         flushed = 0;
         int done = 0;
         // Dispatching commands may touch a connection again, so the count may grow.
@@ -333,7 +342,7 @@ public final class ReplyScheduler {
             ReplyQueue replies = pending.touchedAt(done++);
             long share = replies.canAnswerMore() ? flushed + MAX_CONNECTION_BYTES_PER_BATCH : flushed;
             QueuedClientCommand head = replies.queue.head();
-            while (head != null && flushed < share) {
+            while (head != null && flushed < share && (!onlyShortReads || reads.isShort(head))) {
                 reads.prefetchFrom(head, done - 1);
                 if (!answer(replies, head)) {
                     break;
@@ -357,6 +366,8 @@ public final class ReplyScheduler {
             }
             if (hasMore) {
                 touch(replies);
+            } else if (onlyShortReads && head != null && head.state() != OperationState.WAITING) {
+                inbox.execute(() -> touch(replies));
             }
         }
         if (pending.removeProcessed(done)) {

@@ -66,6 +66,7 @@ final class StateMachineComponents {
     final StaleCacheWatchdog cacheWatchdog;
     final ReadBarrier readBarrier;
     final ReplyScheduler replyScheduler;
+    final ShortReadRunner shortReads;
     final SubscriberCountReporter subscriberReporter;
     final StateMachineRebuilder rebuilder;
     final FailedStepResolver failedSteps;
@@ -183,6 +184,7 @@ final class StateMachineComponents {
                 shared.engine().traits().eventLoop().thread(),
                 rebuilder,
                 entries.stuckCommandDetector());
+        shortReads = new ShortReadRunner(env, thread, tasks, pending, replyScheduler, health.batchTimer);
         divergenceDetector = new DivergenceDetector(
                 shared.engine().digestChannel(), inbox, state, env::wallNanos, rebuilder::onDivergence);
         divergenceDetector.onMatch(member -> {

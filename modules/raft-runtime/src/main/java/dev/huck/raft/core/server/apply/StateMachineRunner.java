@@ -36,6 +36,7 @@ import dev.huck.raft.core.server.pubsub.KeyTracker;
 import dev.huck.raft.core.server.pubsub.PubSubService;
 import dev.huck.raft.core.server.pubsub.SubscriberCountReporter;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
+import dev.huck.raft.core.server.queue.QueuedRead;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import dev.huck.raft.core.server.request.ClientRequest;
 import dev.huck.raft.core.server.request.ForwardedClient;
@@ -355,7 +356,7 @@ public final class StateMachineRunner implements RequestOutcomes {
 
     @Override
     public void readReady(List<? extends ClientRequest> reads, long index, long term) {
-        inbox.execute(() -> parts.pending.markReady(reads, index, term));
+        parts.shortReads.onConfirmed(reads, index, term);
     }
 
     @Override
@@ -462,6 +463,11 @@ public final class StateMachineRunner implements RequestOutcomes {
     /** Asks the state machine thread to process a connection whose queue has changed. Thread-safe. */
     public void wake(ReplyQueue replies) {
         inbox.execute(() -> parts.pending.touch(replies));
+    }
+
+    /** Like {@link #wake}, for a number of new operations that begin with a read that needs no confirmation. */
+    public void wakeFor(QueuedRead first, int count) {
+        parts.shortReads.onQueued(first, count);
     }
 
     /** Whether delivery acknowledgements for sent replies still have to be written to the log. */

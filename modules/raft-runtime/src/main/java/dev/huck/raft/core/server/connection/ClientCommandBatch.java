@@ -39,6 +39,10 @@ final class ClientCommandBatch {
         this.clock = clock;
     }
 
+    int size() {
+        return count;
+    }
+
     boolean isEmpty() {
         return count == 0;
     }

@@ -12,6 +12,7 @@ import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.QueuedLocalCommand;
+import dev.huck.raft.core.server.queue.QueuedRead;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import dev.huck.raft.core.server.request.Proposer;
 import java.util.ArrayList;
@@ -243,9 +244,12 @@ final class CommandPipeline {
         }
         List<QueuedClientCommand> requests = forReplicator;
         boolean isSubmitted = !requests.isEmpty() && prepareToSubmit(requests);
+        int count = batch.size();
         QueuedClientCommand from = Objects.requireNonNull(batch.moveTo(replies.queue));
-        if (from instanceof QueuedLocalCommand || from.consistency() == Consistency.LOW) {
-            // All earlier operations may be answered already, and then no other event would trigger this operation.
+        // All earlier operations may be answered already, and then no other event would trigger these operations.
+        if (from instanceof QueuedRead read && read.consistency() == Consistency.LOW) {
+            runner.wakeFor(read, count);
+        } else if (from instanceof QueuedLocalCommand) {
             runner.wake(replies);
         }
         if (!requests.isEmpty()) {

@@ -8,6 +8,7 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.ShortReads;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
@@ -51,6 +52,11 @@ final class MachineCommandQueuer {
     private final RecordingApplier routing;
     private final ChannelSubscriptions subscriptions;
 
+    /**
+     * The replies of an in-process client run the application's callbacks, which only the state machine thread may do.
+     */
+    private final boolean allowsShortReads;
+
     MachineCommandQueuer(
             SharedConnectionContext context,
             StateMachineRunner runner,
@@ -65,6 +71,8 @@ final class MachineCommandQueuer {
         this.pipeline = pipeline;
         this.caller = caller;
         this.routing = new RecordingApplier(replies.term == 0 ? caller : Caller.NONE);
+        this.allowsShortReads = !SingleReplyConnection.includes(replies.connection())
+                && context.machine().capability(ShortReads.class).isPresent();
     }
 
     private void markTracking(QueuedClientCommand operation) {
@@ -236,6 +244,7 @@ final class MachineCommandQueuer {
         read.route(routing);
         read.isNoTouch = caller.isNoTouch();
         read.dependsOnCaller = caller.wasInspected() || subscriptions.isTracking() || read.isNoTouch;
+        read.mayBeShort = allowsShortReads && !subscriptions.isTracking();
         markTracking(read);
         if (read.consistency() != Consistency.LOW) {
             pipeline.enqueueForReplicator(read, command);

@@ -28,6 +28,9 @@ public final class QueuedRead extends QueuedClientCommand {
     /** Whether a tick has been written to the log for this read. */
     public boolean hasTicked;
 
+    /** Whether another thread may answer the read, if the state machine says that the read is short. */
+    public boolean mayBeShort;
+
     /** Whether the state machine has been told that this read is about to run. */
     public boolean isPrefetched;
 

@@ -9,6 +9,7 @@ import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.ShortReads;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
@@ -32,7 +33,7 @@ import java.util.Optional;
  * tell injected corruption from bugs of the node: a reply that is wrong only because of the corruption has a negative
  * position.
  */
-public final class RegisterMachine implements Machine {
+public final class RegisterMachine implements Machine, ShortReads {
     /** Number of keys. */
     public static final int KEYS = 6;
 
@@ -158,6 +159,12 @@ public final class RegisterMachine implements Machine {
             case "break" -> applier.write(this::changeAndThrow, command);
             default -> throw CommandException.unknown(command);
         }
+    }
+
+    /** The reads of the other keys take the way of any state machine's reads. */
+    @Override
+    public boolean isShort(Command read) {
+        return key(read) % 2 == 0;
     }
 
     private void get(ReadContext context, Command command, Reply reply) {
