@@ -132,9 +132,10 @@ public final class RespConnection implements ClientConnection {
             replies.errors(whenErrorIsSent);
             traffic.outputBytes.add(replies.length());
             info.flushed(replies.length(), replies.allocatedBytes());
+            int count = replies.count();
             socket.outbox().add(replies.length(), replyBytes);
             replies.clear(); // Clear the replies here in case the outbox dropped them.
-            socket.outbox().send();
+            socket.outbox().send(count);
         }
     }
 

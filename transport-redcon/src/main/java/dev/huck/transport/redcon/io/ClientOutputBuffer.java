@@ -30,6 +30,7 @@ public final class ClientOutputBuffer {
 
     private final ClientSocket socket;
     private final SocketChannel channel;
+    private final ReplySender sender;
     private final long maxUnreadBytes;
     private final ClientOutputMemoryBudget budget;
 
@@ -48,6 +49,7 @@ public final class ClientOutputBuffer {
     private final AtomicBoolean draining = new AtomicBoolean();
 
     private final Runnable drain = this::drain;
+    private final Runnable release = this::release;
     private final AtomicBoolean dropped = new AtomicBoolean();
 
     /** Used only on the event loop. */
@@ -68,7 +70,7 @@ public final class ClientOutputBuffer {
     private record AfterSendTask(long bytes, Runnable task) {}
 
     /**
-     * Creates an empty output buffer for a client.
+     * Creates an empty output buffer for a client. Call only on the event loop.
      *
      * @param maxUnreadBytes the maximum number of bytes that the client may leave unread
      * @param budget the memory budget for the unread replies of all clients
@@ -77,6 +79,7 @@ public final class ClientOutputBuffer {
             ClientSocket socket, SocketChannel channel, long maxUnreadBytes, ClientOutputMemoryBudget budget) {
         this.socket = socket;
         this.channel = channel;
+        this.sender = ReplySender.of(channel.eventLoop());
         this.maxUnreadBytes = maxUnreadBytes;
         this.budget = budget;
         channel.closeFuture().addListener(closed -> release());
@@ -107,12 +110,16 @@ public final class ClientOutputBuffer {
         added.set(target);
     }
 
-    /** Sends the added bytes; immediately if called on the event loop. Call from the same thread as {@link #add}. */
-    public void send() {
+    /**
+     * Sends the added bytes; immediately if called on the event loop. Call from the same thread as {@link #add}.
+     *
+     * @param replies the number of replies that the bytes hold
+     */
+    public void send(int replies) {
         if (channel.eventLoop().inEventLoop()) {
             drain();
-        } else {
-            sendSoon();
+        } else if (needsDrain()) {
+            sender.add(drain, release, replies);
         }
     }
 
@@ -121,11 +128,16 @@ public final class ClientOutputBuffer {
      * thread as {@link #add}.
      */
     public void sendSoon() {
-        // Bytes that stay here are sent when the channel becomes writable again, or released when it is closed.
-        boolean stays = pendingBytes < COALESCE_BYTES && channel.isOpen() && !channel.isWritable();
-        if (!stays && !draining.getAndSet(true)) {
+        if (needsDrain()) {
             socket.runLater(drain);
         }
+    }
+
+    /** Whether the caller must schedule a {@link #drain}. */
+    private boolean needsDrain() {
+        // Bytes that stay here are sent when the channel becomes writable again, or released when it is closed.
+        boolean stays = pendingBytes < COALESCE_BYTES && channel.isOpen() && !channel.isWritable();
+        return !stays && !draining.getAndSet(true);
     }
 
     /**

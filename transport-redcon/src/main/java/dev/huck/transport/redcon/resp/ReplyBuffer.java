@@ -44,6 +44,7 @@ public final class ReplyBuffer implements ReplySink {
     private final LongSupplier capacity;
     private byte[] bytes = EMPTY;
     private int length;
+    private int begunReplies;
 
     /** How many of the buffered bytes belong to large replies before the current reply. */
     private long largeReplyBytes;
@@ -109,6 +110,11 @@ public final class ReplyBuffer implements ReplySink {
         return length;
     }
 
+    /** Returns the number of replies that were begun since the last flush, including any that were taken back. */
+    public int count() {
+        return begunReplies;
+    }
+
     /** Whether the limit was exceeded since the last flush. */
     public boolean overflowed() {
         return overflowed;
@@ -131,6 +137,7 @@ public final class ReplyBuffer implements ReplySink {
     public void clear() {
         errors.clear();
         length = 0;
+        begunReplies = 0;
         largeReplyBytes = 0;
         start = 0;
         missingElements = 0;
@@ -403,6 +410,7 @@ public final class ReplyBuffer implements ReplySink {
     }
 
     private void beginReply() {
+        begunReplies++;
         if (length - start > LARGE_REPLY_BYTES) {
             largeReplyBytes += length - start;
         }
