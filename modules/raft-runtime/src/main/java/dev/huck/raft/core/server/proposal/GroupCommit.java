@@ -9,8 +9,9 @@ import java.util.function.Supplier;
  * whatever its size. So commands that arrive while an entry is in flight go into the next entry. The next entry also
  * waits briefly for the clients that were just answered, as most of them send another command at once: for as long as
  * the last entry took, but at most a tenth of the heartbeat interval. A single client never waits. Under a heavy load,
- * the commands are split between two entries, so that the nodes parse, sync and apply at the same time. Runs only on
- * the event-loop thread.
+ * the commands are split between two entries, so that the nodes parse, sync and apply at the same time. A node without
+ * other members has cheap entries, so it stops waiting for a while if many clients take longer to send again than a
+ * commit takes. Runs only on the event-loop thread.
  */
 public final class GroupCommit {
     /** The next entry does not wait for the slowest eighth of the clients. */
@@ -23,6 +24,12 @@ public final class GroupCommit {
 
     /** With each commit, the recent load forgets this fraction of an earlier peak. */
     private static final int LOAD_DECAY_DIVISOR = 16;
+
+    /** Without other members, this many commands outweigh the fixed cost of a second entry. */
+    private static final int MIN_SPLIT_COMMANDS = 32;
+
+    /** After a wait for clients that ran out, this many entries go by before the next attempt. */
+    private static final int ENTRIES_WITHOUT_WAIT = 16;
 
     private final Supplier<ReplicationState> state;
 
@@ -44,6 +51,9 @@ public final class GroupCommit {
 
     private long waitDeadline;
 
+    /** How many of the next entries wait for no client. */
+    private int entriesWithoutWait;
+
     /** @param state returns the engine's current state */
     public GroupCommit(Supplier<ReplicationState> state) {
         this.state = state;
@@ -53,6 +63,9 @@ public final class GroupCommit {
     public void onProposed(int commands, long now) {
         if (inFlightCommands == 0) {
             proposedAt = now;
+            if (expectedCommands >= MIN_SPLIT_COMMANDS && now - waitDeadline >= 0 && isOnlyMember()) {
+                entriesWithoutWait = ENTRIES_WITHOUT_WAIT;
+            }
         }
         // Under a constant load, some entry may be in flight for hours.
         inFlightCommands = Math.min(inFlightCommands + commands, MAX_COUNTED_COMMANDS);
@@ -76,7 +89,9 @@ public final class GroupCommit {
             uncommittedCommands -= uncommitted.remove().commands;
         }
         if (inFlightCommands > 0 && !hasUncommittedEntries()) {
-            expectedCommands = waiting + inFlightCommands - inFlightCommands / STRAGGLER_DIVISOR;
+            expectedCommands =
+                    entriesWithoutWait > 0 ? 0 : waiting + inFlightCommands - inFlightCommands / STRAGGLER_DIVISOR;
+            entriesWithoutWait = Math.max(0, entriesWithoutWait - 1);
             waitDeadline = now + Math.min(now - proposedAt, heartbeat() / 10);
             inFlightCommands = 0;
         }
@@ -113,6 +128,10 @@ public final class GroupCommit {
         return waiting > 0 && remainingClientWaitNanos(waiting, now) > 0
                 ? Math.min(full, expectedCommands) - waiting - 1
                 : 0;
+    }
+
+    private boolean isOnlyMember() {
+        return state.get().configuration().members().size() == 1;
     }
 
     private long heartbeat() {

@@ -78,6 +78,34 @@ final class GroupCommitTest {
         assertEquals(10 * MILLIS, group.remainingClientWaitNanos(1, now));
     }
 
+    /** Returns for how many entries the node does not wait, after its clients have sent again with this delay. */
+    private int entriesWithoutWait(int clients, long delayMillis) {
+        propose(clients);
+        commit(3, 0);
+        now += delayMillis * MILLIS;
+        for (int entries = 0; ; entries++) {
+            propose(clients);
+            commit(3, 0);
+            if (group.remainingClientWaitNanos(1, now) > 0) {
+                return entries;
+            }
+        }
+    }
+
+    @Test
+    void onlyMemberStopsWaitingForAWhileIfManyClientsAreSlowerThanACommit() {
+        engine.setMembers(1);
+        assertEquals(0, entriesWithoutWait(50, 2));
+        assertEquals(16, entriesWithoutWait(50, 4));
+        assertEquals(0, entriesWithoutWait(8, 4));
+    }
+
+    @Test
+    void leaderOfSeveralMembersKeepsWaitingForSlowClients() {
+        engine.setMembers(1, 2, 3);
+        assertEquals(0, entriesWithoutWait(50, 4));
+    }
+
     @Test
     void singleClientNeverWaitsForOtherClients() {
         propose(1);
