@@ -94,6 +94,7 @@ public final class CommandProcessingFixture {
     public boolean stampsByClock;
     /** The index of the last entry in the log. */
     private long last;
+    private boolean isAwaited = true;
 
     private final List<LogEntry> log = new ArrayList<>();
 
@@ -337,8 +338,13 @@ public final class CommandProcessingFixture {
         log.add(entry);
         List<QueuedClientCommand[]> none = new ArrayList<>();
         none.add(null);
-        machines.apply(List.of(entry), none, true);
+        machines.apply(List.of(entry), none, isAwaited);
         return entry;
+    }
+
+    /** Lets the entries of other nodes wait for further entries, as on a follower without writes in progress. */
+    public void allowApplyDelay() {
+        isAwaited = false;
     }
 
     /** Commits one entry with commands from another node's clients. */

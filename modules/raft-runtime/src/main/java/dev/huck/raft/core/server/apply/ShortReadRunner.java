@@ -27,6 +27,7 @@ final class ShortReadRunner {
     private final BatchingQueue<ReadyReads> readsOnly;
     private final ConnectionsAwaitingProcessing pending;
     private final ReplyScheduler replyScheduler;
+    private final ApplyBatcher applyBatcher;
     private final StallTimer batchTimer;
 
     /** @param touch marks the reads' connections to be processed */
@@ -39,12 +40,14 @@ final class ShortReadRunner {
             BatchingQueue<Runnable> ordinary,
             ConnectionsAwaitingProcessing pending,
             ReplyScheduler replyScheduler,
+            ApplyBatcher applyBatcher,
             StallTimer batchTimer) {
         this.environment = environment;
         this.ordinary = ordinary;
         this.readsOnly = BatchingQueue.nonBlocking(thread, MAX_TASKS_PER_BATCH, this::runBatch);
         this.pending = pending;
         this.replyScheduler = replyScheduler;
+        this.applyBatcher = applyBatcher;
         this.batchTimer = batchTimer;
     }
 
@@ -93,6 +96,7 @@ final class ShortReadRunner {
         try {
             batch.forEach(reads -> reads.touch.run());
             replyScheduler.answerTouched(true);
+            applyBatcher.endBatch(false, pending.hasDeferred());
         } finally {
             batchTimer.done(1, environment.nanoTime());
         }

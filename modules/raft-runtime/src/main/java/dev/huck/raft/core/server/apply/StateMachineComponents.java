@@ -184,7 +184,7 @@ final class StateMachineComponents {
                 shared.engine().traits().eventLoop().thread(),
                 rebuilder,
                 entries.stuckCommandDetector());
-        shortReads = new ShortReadRunner(env, thread, tasks, pending, replyScheduler, health.batchTimer);
+        shortReads = new ShortReadRunner(env, thread, tasks, pending, replyScheduler, applyBatcher, health.batchTimer);
         divergenceDetector = new DivergenceDetector(
                 shared.engine().digestChannel(), inbox, state, env::wallNanos, rebuilder::onDivergence);
         divergenceDetector.onMatch(member -> {

@@ -152,6 +152,17 @@ final class ShortReadsTest {
     }
 
     @Test
+    void readThatWaitsForAnEntryEndsTheDelayOfEntries() throws Exception {
+        shell.allowApplyDelay();
+        shell.commit("add 1");
+        machineThread.run();
+        send(HIGH, "get");
+        confirmReads(3, 0);
+        shell.commit("add 1");
+        assertReplies("", ":7");
+    }
+
+    @Test
     void readsOfAMachineWithoutTheInterfaceStayOnItsThread() throws Exception {
         start(() -> new FaultyCounterMachine(() -> true));
         send(LOW, "get");
