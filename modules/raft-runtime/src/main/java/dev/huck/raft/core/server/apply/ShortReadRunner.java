@@ -20,7 +20,7 @@ final class ShortReadRunner {
     private static final int MAX_TASKS_PER_BATCH = 4096;
 
     /** A thread that has more reads at once is busy, and gains more from a second processor than a wake-up costs. */
-    private static final int MAX_READS_PER_BATCH = 128;
+    private static final int MAX_READS_PER_BATCH = 64;
 
     private final NodeEnvironment environment;
     private final BatchingQueue<Runnable> ordinary;
