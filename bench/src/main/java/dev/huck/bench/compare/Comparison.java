@@ -48,7 +48,8 @@ public final class Comparison {
     public Ratio ratio(ToDoubleFunction<Slice> figure) {
         return Ratio.estimate(rounds.stream()
                 .map(blocks -> blocks.stream()
-                        .mapToDouble(block -> figure.applyAsDouble(block.subject) / figure.applyAsDouble(block.baseline))
+                        .mapToDouble(
+                                block -> figure.applyAsDouble(block.subject) / figure.applyAsDouble(block.baseline))
                         .toArray())
                 .toList());
     }

@@ -26,7 +26,8 @@ public record Ratio(double median, double low, double high) {
      * logarithms of the rounds' medians, because the samples of one round do not show how two starts of a JVM differ.
      */
     public static Ratio estimate(List<double[]> rounds) {
-        double[] samples = rounds.stream().flatMapToDouble(Arrays::stream).sorted().toArray();
+        double[] samples =
+                rounds.stream().flatMapToDouble(Arrays::stream).sorted().toArray();
         double median = median(samples);
         int rank = signTestRank(samples.length);
         if (rank == 0 && rounds.size() == 1) {
@@ -35,9 +36,12 @@ public record Ratio(double median, double low, double high) {
         double low = rank == 0 ? median : samples[rank - 1];
         double high = rank == 0 ? median : samples[samples.length - rank];
         if (rounds.size() > 1) {
-            double[] logs = rounds.stream().mapToDouble(round -> Math.log(median(round))).toArray();
+            double[] logs = rounds.stream()
+                    .mapToDouble(round -> Math.log(median(round)))
+                    .toArray();
             double mean = Arrays.stream(logs).sum() / logs.length;
-            double variance = Arrays.stream(logs).map(log -> Math.pow(log - mean, 2)).sum() / (logs.length - 1);
+            double variance =
+                    Arrays.stream(logs).map(log -> Math.pow(log - mean, 2)).sum() / (logs.length - 1);
             double t = STUDENT_T[Math.min(logs.length - 1, STUDENT_T.length) - 1];
             double margin = t * Math.sqrt(variance / logs.length);
             low = Math.min(low, Math.exp(mean - margin));
@@ -89,7 +93,8 @@ public record Ratio(double median, double low, double high) {
         if (!hasInterval()) {
             return format(median);
         }
-        return format(median) + " (" + format(low) + " to " + format(high) + (includes(1) ? ": no difference seen)" : ")");
+        return format(median) + " (" + format(low) + " to " + format(high)
+                + (includes(1) ? ": no difference seen)" : ")");
     }
 
     private static String format(double ratio) {

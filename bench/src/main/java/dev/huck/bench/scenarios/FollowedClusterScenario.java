@@ -34,7 +34,8 @@ final class FollowedClusterScenario implements ComparingScenario {
                     new FutureTask<>(() -> link.getInputStream().transferTo(OutputStream.nullOutputStream()));
             new Thread(follower, "follower").start();
             ComparedLoad sets = new ComparedLoad(LoadOperationMix.SET, 16);
-            turns.warmUp(List.of(sets.on(followed), sets.on(alone)), context.plan().warmUp());
+            turns.warmUp(
+                    List.of(sets.on(followed), sets.on(alone)), context.plan().warmUp());
             results.compare(
                     turns,
                     new Subject("with a follower: " + sets, "without").cpuAtMost(1.18),

@@ -86,13 +86,15 @@ final class ManyKeysScenario implements BenchmarkScenario {
             Consumer<ScenarioResult> findings)
             throws IOException {
         try (StabilityMonitor stability = new StabilityMonitor(huck, OTHER_WRITE)) {
-            LoadResult last =
-                    plan.isBrief() ? stability.count(many.setEachKey(huck)) : writeTwice(plan, many, huck, stability, findings);
+            LoadResult last = plan.isBrief()
+                    ? stability.count(many.setEachKey(huck))
+                    : writeTwice(plan, many, huck, stability, findings);
             stability.report("%,d keys".formatted(many.keys()), findings);
             findings.accept(ScenarioResult.of("the slowest write on redis-server", redis.slowestMillis(), "ms"));
             if (plan.isBrief()) {
                 findings.accept(ScenarioResult.of("writing", last.perSecond(), "SET/s"));
-                findings.accept(ScenarioResult.of("writing to redis-server", redis.written().perSecond(), "SET/s"));
+                findings.accept(ScenarioResult.of(
+                        "writing to redis-server", redis.written().perSecond(), "SET/s"));
             }
             findings.accept(ScenarioResult.of("peak resident memory of the largest node", peakMb(last), "MB")
                     .withBaseline("Redis", peakMb(redis.written()))
@@ -122,11 +124,12 @@ final class ManyKeysScenario implements BenchmarkScenario {
         LoadResult written = stability.count(many.setEachKey(huck));
         LoadResult overwritten = stability.count(many.setEachKey(huck));
         String fewerKeys = "%,d keys".formatted(fewer.keys());
-        findings.accept(ScenarioResult.of("writing", written.perSecond(), "SET/s")
-                .withBaseline(fewerKeys, few.perSecond()));
+        findings.accept(
+                ScenarioResult.of("writing", written.perSecond(), "SET/s").withBaseline(fewerKeys, few.perSecond()));
         findings.accept(ScenarioResult.of("overwriting", overwritten.perSecond(), "SET/s")
                 .withBaseline(fewerKeys, few.perSecond()));
-        findings.accept(ScenarioResult.of("CPU time per overwriting SET", overwritten.usage().serverMicros(), "µs")
+        findings.accept(ScenarioResult.of(
+                        "CPU time per overwriting SET", overwritten.usage().serverMicros(), "µs")
                 .withBaseline(fewerKeys, few.usage().serverMicros())
                 .atMost(1.5));
         return overwritten;

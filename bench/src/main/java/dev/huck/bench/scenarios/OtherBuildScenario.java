@@ -80,10 +80,13 @@ final class OtherBuildScenario implements ComparingScenario {
                 SetCommandLoad.BASE.fill(cluster);
             }
             turns.warmUp(
-                    loads.stream().flatMap(load -> Stream.of(load.on(other), load.on(own))).toList(),
+                    loads.stream()
+                            .flatMap(load -> Stream.of(load.on(other), load.on(own)))
+                            .toList(),
                     context.plan().warmUp() / loads.size());
             for (ComparedLoad load : loads) {
-                results.compare(turns, new Subject(load.toString(), "").rateAtLeast(0.97), load.on(own), load.on(other));
+                results.compare(
+                        turns, new Subject(load.toString(), "").rateAtLeast(0.97), load.on(own), load.on(other));
             }
         }
     }

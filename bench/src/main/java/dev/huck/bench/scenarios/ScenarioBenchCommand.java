@@ -79,7 +79,9 @@ public final class ScenarioBenchCommand implements Callable<Integer> {
         private static final long serialVersionUID = 1;
 
         ScenarioNames() {
-            super(all(new OtherBuildScenario()).stream().map(BenchmarkScenario::name).toList());
+            super(all(new OtherBuildScenario()).stream()
+                    .map(BenchmarkScenario::name)
+                    .toList());
         }
     }
 
@@ -103,13 +105,17 @@ public final class ScenarioBenchCommand implements Callable<Integer> {
             description = "rounds with new clusters, where clusters take turns (default: 3; quick: 1)")
     private @Nullable Integer rounds;
 
-    @Option(names = "--settling", paramLabel = "S", description = "warm-up of each such cluster (default: 30; quick: 6)")
+    @Option(
+            names = "--settling",
+            paramLabel = "S",
+            description = "warm-up of each such cluster (default: 30; quick: 6)")
     private @Nullable Integer settling;
 
     @Option(
             names = "--seconds",
             paramLabel = "S",
-            description = "measured time of each load on each such cluster, four slices a second (default: 8; quick: 3)")
+            description =
+                    "measured time of each load on each such cluster, four slices a second (default: 8; quick: 3)")
     private @Nullable Integer seconds;
 
     @Mixin
@@ -147,8 +153,7 @@ public final class ScenarioBenchCommand implements Callable<Integer> {
                         BenchmarkHost.sync(own.folder());
                         findings.runScenario(
                                 scenario,
-                                new BenchmarkScenarioContext(children, launcher, own.folder(), quick)
-                                        .withPlan(plan));
+                                new BenchmarkScenarioContext(children, launcher, own.folder(), quick).withPlan(plan));
                     }
                 }
             }

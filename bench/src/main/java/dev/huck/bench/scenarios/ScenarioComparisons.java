@@ -61,7 +61,8 @@ final class ScenarioComparisons {
         comparisons.forEach((subject, compared) -> {
             String what = subject.description;
             String baseline = subject.baselineName;
-            findings.accept(ScenarioResult.of(what, compared, Slice::rate, "/s", baseline).atLeast(subject.minRate));
+            findings.accept(ScenarioResult.of(what, compared, Slice::rate, "/s", baseline)
+                    .atLeast(subject.minRate));
             findings.accept(ScenarioResult.of(what + ": p99", compared, Slice::p99Micros, "µs", baseline));
             findings.accept(ScenarioResult.of(what + ": CPU time", compared, Slice::cpuMicros, "µs", baseline)
                     .atMost(subject.maxCpu));

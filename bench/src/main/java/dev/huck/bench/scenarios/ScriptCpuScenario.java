@@ -87,13 +87,19 @@ final class ScriptCpuScenario implements ComparingScenario {
         turns.switchTo(server);
         String address = server.address();
         OneShotClient.call(address, "FLUSHALL");
-        String sha = OneShotClient.call(address, "SCRIPT", "LOAD", script.source()).get(0);
+        String sha =
+                OneShotClient.call(address, "SCRIPT", "LOAD", script.source()).get(0);
         SplittableRandom random = new SplittableRandom();
         LoadProtocol calls = RespCommandProtocol.of(
-                () -> random.nextLong(CLIENTS.keys()), "EVALSHA", sha, "1", "key:" + RespCommandProtocol.NUMBER, "60", "100");
-        return new Candidate(
-                server,
-                seconds -> LoadGenerator.run(CLIENTS.spec(List.of(address), seconds), calls, server.resourceMonitor())
-                        .slice());
+                () -> random.nextLong(CLIENTS.keys()),
+                "EVALSHA",
+                sha,
+                "1",
+                "key:" + RespCommandProtocol.NUMBER,
+                "60",
+                "100");
+        return new Candidate(server, seconds -> LoadGenerator.run(
+                        CLIENTS.spec(List.of(address), seconds), calls, server.resourceMonitor())
+                .slice());
     }
 }

@@ -38,7 +38,10 @@ final class ShardScriptsScenario implements ComparingScenario {
                 new ShardLayout(two, 2).awaitSettled();
                 turns.warmUp(List.of(scripts(one), scripts(two)), context.seconds(WARM_UP_SECONDS));
                 results.compare(
-                        turns, new Subject("busy scripts, two shards", "one shard").rateAtLeast(1.6), scripts(two), scripts(one));
+                        turns,
+                        new Subject("busy scripts, two shards", "one shard").rateAtLeast(1.6),
+                        scripts(two),
+                        scripts(one));
             }
         }
     }
@@ -47,9 +50,8 @@ final class ShardScriptsScenario implements ComparingScenario {
         SplittableRandom random = new SplittableRandom();
         LoadProtocol calls = RespCommandProtocol.of(
                 () -> random.nextLong(CLIENTS.keys()), "EVAL", SCRIPT, "1", "sum:" + RespCommandProtocol.NUMBER);
-        return new Candidate(
-                cluster,
-                seconds -> LoadGenerator.run(CLIENTS.spec(cluster.addresses(), seconds), calls, cluster.resourceMonitor())
-                        .slice());
+        return new Candidate(cluster, seconds -> LoadGenerator.run(
+                        CLIENTS.spec(cluster.addresses(), seconds), calls, cluster.resourceMonitor())
+                .slice());
     }
 }

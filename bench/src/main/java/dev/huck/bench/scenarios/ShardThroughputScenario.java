@@ -41,21 +41,29 @@ final class ShardThroughputScenario implements ComparingScenario {
             layout.awaitSettled();
             LoadProtocol sets = new PerTargetProtocol(layout.setsByShard(SETS));
             // If a shard's leader changes, the load fails with MOVED.
-            List<String> leaders = layout.leaders().stream().map(HuckNodeProcess::clusterAddress).toList();
+            List<String> leaders = layout.leaders().stream()
+                    .map(HuckNodeProcess::clusterAddress)
+                    .toList();
             Candidate oneGroup = new ComparedLoad(LoadOperationMix.SET, SETS.pipeline()).on(plain);
             Candidate clusterPort = new Candidate(
-                    sharded,
-                    seconds -> LoadGenerator.run(SETS.spec(leaders, seconds), sets, sharded.resourceMonitor()).slice());
-            Candidate usualPort = new Candidate(
-                    sharded,
-                    seconds -> LoadGenerator.run(SETS.spec(sharded.addresses(), seconds), sharded.resourceMonitor())
+                    sharded, seconds -> LoadGenerator.run(SETS.spec(leaders, seconds), sets, sharded.resourceMonitor())
                             .slice());
-            turns.warmUp(List.of(oneGroup, clusterPort, oneGroup, usualPort), context.plan().warmUp() / 2);
-            List<List<Slice>> slices = turns.measure(List.of(oneGroup, clusterPort, usualPort), context.plan().seconds());
+            Candidate usualPort = new Candidate(sharded, seconds -> LoadGenerator.run(
+                            SETS.spec(sharded.addresses(), seconds), sharded.resourceMonitor())
+                    .slice());
+            turns.warmUp(
+                    List.of(oneGroup, clusterPort, oneGroup, usualPort),
+                    context.plan().warmUp() / 2);
+            List<List<Slice>> slices = turns.measure(
+                    List.of(oneGroup, clusterPort, usualPort), context.plan().seconds());
             results.add(
-                    new Subject("three shards, cluster port", "one group").rateAtLeast(0.8), slices.get(1), slices.get(0));
+                    new Subject("three shards, cluster port", "one group").rateAtLeast(0.8),
+                    slices.get(1),
+                    slices.get(0));
             results.add(
-                    new Subject("three shards, usual port", "one group").rateAtLeast(0.55), slices.get(2), slices.get(0));
+                    new Subject("three shards, usual port", "one group").rateAtLeast(0.55),
+                    slices.get(2),
+                    slices.get(0));
         }
     }
 

@@ -27,7 +27,10 @@ final class SingleNodeScenario implements ComparingScenario {
     }
 
     private static final List<Row> ROWS = List.of(
-            new Row("SET", SET, 1, 1), new Row("SET", SET, 16, 1.2), new Row("GET", GET, 1, 1), new Row("GET", GET, 16, 1));
+            new Row("SET", SET, 1, 1),
+            new Row("SET", SET, 16, 1.2),
+            new Row("GET", GET, 1, 1),
+            new Row("GET", GET, 16, 1));
     private static final List<Row> OPTIONAL_ROWS = List.of(
             new Row("ZADD into one set", ZADD, 16, Double.NEGATIVE_INFINITY),
             new Row("a rate limiter by EVAL", RATE_LIMITER, 16, Double.NEGATIVE_INFINITY));
@@ -49,7 +52,9 @@ final class SingleNodeScenario implements ComparingScenario {
             SetCommandLoad.BASE.fill(huck);
             turns.switchTo(redis);
             SetCommandLoad.BASE.fill(redis);
-            turns.warmUp(rows.stream().map(row -> row.load.on(huck)).toList(), context.plan().warmUp() / rows.size());
+            turns.warmUp(
+                    rows.stream().map(row -> row.load.on(huck)).toList(),
+                    context.plan().warmUp() / rows.size());
             for (Row row : rows) {
                 results.compare(turns, row.subject, row.load.on(huck), row.load.on(redis));
             }

@@ -44,7 +44,9 @@ final class ThroughputScenario implements ComparingScenario {
             try (BenchmarkedHuckCluster huck = turns.start(() -> context.pausableCluster(3))) {
                 Slice first = firstSets(huck);
                 BASE.fill(huck);
-                turns.warmUp(List.of(PIPELINED.on(huck), UNPIPELINED.on(huck)), context.plan().warmUp() / 2);
+                turns.warmUp(
+                        List.of(PIPELINED.on(huck), UNPIPELINED.on(huck)),
+                        context.plan().warmUp() / 2);
                 Slice warm = compare(turns, UNPIPELINED, huck, redis, results);
                 compare(turns, PIPELINED, huck, redis, results);
                 results.add(
@@ -57,7 +59,10 @@ final class ThroughputScenario implements ComparingScenario {
     }
 
     private static Slice firstSets(ServerUnderTest server) throws IOException {
-        return BASE.withConnections(BASE.connections(), 1).withKeys(FIRST_SETS).setEachKey(server).slice();
+        return BASE.withConnections(BASE.connections(), 1)
+                .withKeys(FIRST_SETS)
+                .setEachKey(server)
+                .slice();
     }
 
     private static Slice compare(

@@ -38,12 +38,17 @@ final class TlsOverheadScenario implements ComparingScenario {
                 BenchmarkedHuckCluster secure = turns.start(() -> context.pausableCluster(
                         3, "--tls-cert", "" + certificate, "--tls-key", "" + key, "--tls-ca", "" + certificate))) {
             ComparedLoad pipelined = new ComparedLoad(LoadOperationMix.SET, 16);
-            turns.warmUp(List.of(pipelined.on(secure), pipelined.on(plain)), context.plan().warmUp());
+            turns.warmUp(
+                    List.of(pipelined.on(secure), pipelined.on(plain)),
+                    context.plan().warmUp());
             for (ComparedLoad load : List.of(pipelined, new ComparedLoad(LoadOperationMix.SET, 1))) {
                 results.compare(turns, new Subject("with TLS: " + load, "without"), load.on(secure), load.on(plain));
             }
             results.compare(
-                    turns, new Subject("with TLS: new connections", "without"), connections(secure), connections(plain));
+                    turns,
+                    new Subject("with TLS: new connections", "without"),
+                    connections(secure),
+                    connections(plain));
         }
     }
 

@@ -37,7 +37,9 @@ class AlternationTest {
 
         Candidate candidate() {
             return new Candidate(this, seconds -> {
-                assertEquals(List.of(this), started.stream().filter(cluster -> cluster.isRunning).toList());
+                assertEquals(
+                        List.of(this),
+                        started.stream().filter(cluster -> cluster.isRunning).toList());
                 order.append(name);
                 now += Alternation.LEAD_IN_SECONDS + seconds;
                 secondsUnderLoad += Alternation.LEAD_IN_SECONDS + seconds;
@@ -76,7 +78,8 @@ class AlternationTest {
 
     @Test
     void intervalOfEqualCandidatesIncludesOne() throws IOException {
-        long covered = trials(() -> 1).stream().filter(ratio -> ratio.includes(1)).count();
+        long covered =
+                trials(() -> 1).stream().filter(ratio -> ratio.includes(1)).count();
 
         assertTrue(covered >= 0.94 * TRIALS, "covered in " + covered);
     }
@@ -91,7 +94,12 @@ class AlternationTest {
 
     @Test
     void eachCycleRunsForthAndBackAndBeginsWithAnotherCandidate() throws IOException {
-        turns.measure(List.of(start("a").candidate(), start("b").candidate(), start("c").candidate()), 1.5);
+        turns.measure(
+                List.of(
+                        start("a").candidate(),
+                        start("b").candidate(),
+                        start("c").candidate()),
+                1.5);
 
         assertEquals("abccba" + "bcaacb" + "cabbac", order.toString());
     }
@@ -122,7 +130,9 @@ class AlternationTest {
 
     /** Compares a cluster of this speed with one of speed 1, again and again. */
     private List<Ratio> trials(DoubleSupplier speed) throws IOException {
-        List<Candidate> both = List.of(turns.start(() -> new FakeCluster("a", speed)).candidate(), start("b").candidate());
+        List<Candidate> both = List.of(
+                turns.start(() -> new FakeCluster("a", speed)).candidate(),
+                start("b").candidate());
         List<Ratio> ratios = new ArrayList<>();
         for (int i = 0; i < TRIALS; i++) {
             List<List<Slice>> slices = turns.measure(both, 18);

@@ -56,7 +56,9 @@ class PerformanceReportTest {
                 .add("large", "many", new Ratio(60, 0, 0), true)
                 .svg();
 
-        assertTrue(svg.matches("(?s).*a &lt; b.*width=\"95\".*width=\"285\".*M520 \\d+ H710.*width=\"380\".*>60.00<.*"), svg);
+        assertTrue(
+                svg.matches("(?s).*a &lt; b.*width=\"95\".*width=\"285\".*M520 \\d+ H710.*width=\"380\".*>60.00<.*"),
+                svg);
     }
 
     private String save(String part, String java, double ratio) throws IOException {
@@ -64,7 +66,8 @@ class PerformanceReportTest {
         report.save(
                 part,
                 Map.of("Java", java),
-                new ReportSection(part, "text\n", Map.of(), List.of(new Target(part, new Ratio(ratio, 0, 0), 2, false)), false));
+                new ReportSection(
+                        part, "text\n", Map.of(), List.of(new Target(part, new Ratio(ratio, 0, 0), 2, false)), false));
         return Files.readString(report.file());
     }
 }

@@ -50,7 +50,8 @@ class ShortReadsOfTheCloneTest {
         assertTrue(machine.isShort(Command.of("get", "key")));
         assertTrue(machine.isShort(Command.of("mget", "one", "two")));
         assertFalse(machine.isShort(Command.of("keys", "*")));
-        assertFalse(machine.isShort(Command.of("mget", Collections.nCopies(100, "k").toArray())));
+        assertFalse(
+                machine.isShort(Command.of("mget", Collections.nCopies(100, "k").toArray())));
         assertFalse(machine.isShort(Command.of("get", (Object) new byte[1 << 20])));
     }
 

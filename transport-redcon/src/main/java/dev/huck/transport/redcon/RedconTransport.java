@@ -88,7 +88,7 @@ final class RedconTransport implements Transport {
     private final MovingPushMessageSender movingNotifier;
     private final RespConnectionCommands commands;
     private final IoThreads threads = IoThreads.open();
-    
+
     /** The threads of the links to peers. With TLS, only an event loop may write, so the links use the other threads. */
     private final IoThreads linkThreads;
 
@@ -135,7 +135,7 @@ final class RedconTransport implements Transport {
             throws IOException {
         this.options = options;
         this.tls = tls;
-        this.linkThreads = tls == null  ? IoThreads.openForLinks() : threads;
+        this.linkThreads = tls == null ? IoThreads.openForLinks() : threads;
         this.secret = PeerSecret.of(options);
         this.protocols = protocols;
         this.clients = new ClientRegistry(options);

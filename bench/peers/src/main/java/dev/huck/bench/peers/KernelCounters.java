@@ -26,7 +26,8 @@ final class KernelCounters {
                     try {
                         String status = Files.readString(thread.resolve("status"));
                         counts.merge("wake-ups", field(status, "voluntary_ctxt_switches", 0), Long::sum);
-                        counts.merge("preemptions and yields", field(status, "nonvoluntary_ctxt_switches", 0), Long::sum);
+                        counts.merge(
+                                "preemptions and yields", field(status, "nonvoluntary_ctxt_switches", 0), Long::sum);
                     } catch (IOException e) {
                         if (Files.exists(thread)) {
                             throw e;
@@ -47,7 +48,8 @@ final class KernelCounters {
         return text.lines()
                 .map(String::strip)
                 .filter(line -> line.startsWith(name + ":"))
-                .map(line -> Long.valueOf(line.substring(name.length() + 1).strip().split("\\s+", -1)[column]))
+                .map(line ->
+                        Long.valueOf(line.substring(name.length() + 1).strip().split("\\s+", -1)[column]))
                 .findFirst()
                 .orElseThrow(() -> new IOException("the operating system does not report " + name));
     }

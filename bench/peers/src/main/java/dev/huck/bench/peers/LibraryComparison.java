@@ -50,7 +50,10 @@ record LibraryComparison(Path folder, List<Integer> outstanding, LibrarySetup su
     record Group(List<LibrarySetup> setups, int rounds, double warmUp, double seconds) {}
 
     LibraryComparison {
-        outstanding = outstanding.stream().distinct().sorted(Comparator.reverseOrder()).toList();
+        outstanding = outstanding.stream()
+                .distinct()
+                .sorted(Comparator.reverseOrder())
+                .toList();
     }
 
     /** Measures all rounds. A failure ends only its group's part of the round. */
@@ -64,7 +67,8 @@ record LibraryComparison(Path folder, List<Integer> outstanding, LibrarySetup su
                     try {
                         measure(turns, own, groups.get(i), i == 0, report);
                     } catch (IOException e) {
-                        report.addFailure("round " + round + " of " + groups.get(i).setups() + ": " + e.getMessage());
+                        report.addFailure(
+                                "round " + round + " of " + groups.get(i).setups() + ": " + e.getMessage());
                     }
                 }
             } catch (IOException e) {
@@ -82,7 +86,8 @@ record LibraryComparison(Path folder, List<Integer> outstanding, LibrarySetup su
             for (LibrarySetup setup : group.setups()) {
                 others.add(turns.start(() -> new RaftLibraryCluster(folder.resolve("" + (others.size() + 1)), setup)));
             }
-            List<RaftLibraryCluster> all = Stream.concat(Stream.of(own), others.stream()).toList();
+            List<RaftLibraryCluster> all =
+                    Stream.concat(Stream.of(own), others.stream()).toList();
             List<RaftLibraryCluster> cold = isFirst ? all : others;
             int heaviest = outstanding.get(0);
             double warmUp = group.warmUp();

@@ -62,13 +62,15 @@ record LibrarySections(Path folder, MeasurementPlan plan) {
                 Math.min(minorRounds, plan.rounds()),
                 plan.isBrief() ? plan.warmUp() / 2 : plan.warmUp(),
                 Math.min(MINOR_SECONDS, plan.seconds()));
-        LibraryComparison comparison = new LibraryComparison(folder, List.of(1, 64, HEAVY), HUCK, List.of(major, minor));
+        LibraryComparison comparison =
+                new LibraryComparison(folder, List.of(1, 64, HEAVY), HUCK, List.of(major, minor));
         return section("Raft libraries", "libraries", comparison);
     }
 
     /** Compares the default log store and durability with the others; a brief plan changes only one of the two. */
     ReportSection stores() throws IOException {
-        List<LibrarySetup> setups = new ArrayList<>(List.of(LibrarySetup.of(HUCK_LMDB), LibrarySetup.of(HUCK_CHRONICLE)));
+        List<LibrarySetup> setups =
+                new ArrayList<>(List.of(LibrarySetup.of(HUCK_LMDB), LibrarySetup.of(HUCK_CHRONICLE)));
         if (plan.isBrief()) {
             setups.add(withDurability(HUCK_SEGMENT, "low"));
         } else {

@@ -77,8 +77,9 @@ public final class PeersCommand implements Callable<Integer> {
             names = "--baseline",
             paramLabel = "DIR",
             split = ",",
-            description = "compare with the Huck that 'huck-bench peers' has built in these checkouts; this checkout gives a"
-                    + " second copy. --only is then 'huck segment' by default")
+            description =
+                    "compare with the Huck that 'huck-bench peers' has built in these checkouts; this checkout gives a"
+                            + " second copy. --only is then 'huck segment' by default")
     private List<Path> baselines = List.of();
 
     @Option(
@@ -152,7 +153,8 @@ public final class PeersCommand implements Callable<Integer> {
         BenchmarkedRaftLibrary first = libraries.get(0);
         for (Path checkout : baselines) {
             if (!first.isHuck()) {
-                throw new ParameterException(spec.commandLine(), "--baseline needs a Huck among the libraries of --only");
+                throw new ParameterException(
+                        spec.commandLine(), "--baseline needs a Huck among the libraries of --only");
             }
             if (!Files.isDirectory(LibrarySetup.jarFolder(checkout))) {
                 throw new ParameterException(
@@ -161,7 +163,9 @@ public final class PeersCommand implements Callable<Integer> {
             }
             setups.add(new LibrarySetup(
                     first,
-                    Map.of(LibrarySetup.BUILD, checkout.toAbsolutePath().normalize().toString())));
+                    Map.of(
+                            LibrarySetup.BUILD,
+                            checkout.toAbsolutePath().normalize().toString())));
         }
         return setups.stream().distinct().toList();
     }

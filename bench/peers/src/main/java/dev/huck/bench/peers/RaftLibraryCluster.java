@@ -119,8 +119,8 @@ final class RaftLibraryCluster implements Pausable, AutoCloseable {
         load(1, seconds);
         Map<String, Double> counts = new LinkedHashMap<>();
         KernelCounters.read(pids)
-                .forEach((name, after) ->
-                        counts.put(name, (after - before.getOrDefault(name, 0L)) / (double) (commands - commandsBefore)));
+                .forEach((name, after) -> counts.put(
+                        name, (after - before.getOrDefault(name, 0L)) / (double) (commands - commandsBefore)));
         return counts;
     }
 

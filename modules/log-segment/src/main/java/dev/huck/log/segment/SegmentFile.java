@@ -26,7 +26,7 @@ final class SegmentFile implements Closeable {
         this.path = path;
         this.syncsEachWrite = syncsEachWrite;
         this.file = new RandomAccessFile(path.toFile(), syncsEachWrite ? "rwd" : "rw");
-        this.direct = prefersDirectWrites  ? DirectFileWriter.tryOpen(path, syncsEachWrite) : null;
+        this.direct = prefersDirectWrites ? DirectFileWriter.tryOpen(path, syncsEachWrite) : null;
     }
 
     Path path() {

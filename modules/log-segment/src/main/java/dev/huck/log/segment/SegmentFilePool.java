@@ -59,7 +59,8 @@ final class SegmentFilePool implements Closeable {
     private @Nullable CompletableFuture<Path> preallocation;
     private volatile boolean closed;
 
-    SegmentFilePool(Path directory, int segmentBytes, boolean syncsEachWrite, SegmentDiskOperations disk, Executor background) {
+    SegmentFilePool(
+            Path directory, int segmentBytes, boolean syncsEachWrite, SegmentDiskOperations disk, Executor background) {
         this.syncsEachWrite = syncsEachWrite;
         this.directory = directory;
         this.segmentBytes = segmentBytes;

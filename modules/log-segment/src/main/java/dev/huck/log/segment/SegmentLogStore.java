@@ -61,7 +61,8 @@ final class SegmentLogStore extends AbstractLogStore {
         return lockAndOpen(
                 real,
                 lock -> new SegmentLogStore(
-                        lock, new SegmentFilePool(real, segmentBytes, durability == Durability.HIGH, disk, background)));
+                        lock,
+                        new SegmentFilePool(real, segmentBytes, durability == Durability.HIGH, disk, background)));
     }
 
     @Override

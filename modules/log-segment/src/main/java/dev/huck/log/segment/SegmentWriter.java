@@ -17,13 +17,12 @@ final class SegmentWriter implements Closeable {
     /** How many bytes of a new file are first filled with zeros. A node may have hundreds of small logs. */
     static final int FIRST_PREALLOCATION_BYTES = 64 << 10;
 
-    
     static final byte[] ZEROS = new byte[MAX_WRITE_BYTES];
     private static final byte[] PADDING = new byte[SegmentRecordHeader.ALIGNMENT];
 
     private final LogSegment segment;
     private final SegmentDiskOperations disk;
-    
+
     /** The length up to which the file is filled with zeros. */
     private final long fullLength;
 

@@ -83,7 +83,8 @@ class DirectFileWriterTest {
         store.read(from, read::add);
         assertEquals(written.size() - from + 1, read.size());
         for (LogEntry entry : read) {
-            assertArrayEquals(written.get((int) entry.index() - 1).payload(), entry.payload(), "entry " + entry.index());
+            assertArrayEquals(
+                    written.get((int) entry.index() - 1).payload(), entry.payload(), "entry " + entry.index());
         }
     }
 }

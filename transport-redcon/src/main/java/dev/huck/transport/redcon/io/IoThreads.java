@@ -27,7 +27,9 @@ import java.util.concurrent.ThreadFactory;
  * @param client creates connecting channels
  */
 public record IoThreads(
-        EventLoopGroup group, Class<? extends ServerSocketChannel> server, ChannelFactory<? extends SocketChannel> client) {
+        EventLoopGroup group,
+        Class<? extends ServerSocketChannel> server,
+        ChannelFactory<? extends SocketChannel> client) {
     /** The number of Linux's socket state {@code TCP_CLOSE}. */
     private static final int TCP_CLOSE = 7;
 

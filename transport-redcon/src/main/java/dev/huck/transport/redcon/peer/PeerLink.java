@@ -158,7 +158,7 @@ public final class PeerLink {
         boolean needsLoop;
         // The event loop ends the direct writes before it takes a frame from the queue, so no frame overtakes another.
         synchronized (queue) {
-            needsLoop =  queue.isEmpty() && direct.tryWrite(frame) ? direct.hasRemainder() : queue.offer(lane, frame);
+            needsLoop = queue.isEmpty() && direct.tryWrite(frame) ? direct.hasRemainder() : queue.offer(lane, frame);
         }
         if (needsLoop && !draining.getAndSet(true)) {
             execute(drain);
@@ -354,7 +354,11 @@ public final class PeerLink {
             piece = to.isWritable() ? nextChunk(to) : null;
         }
         to.flush();
-        if (last != null && last.isSuccess() && frame == null && to == channel && to instanceof SharedSocketChannel idle) {
+        if (last != null
+                && last.isSuccess()
+                && frame == null
+                && to == channel
+                && to instanceof SharedSocketChannel idle) {
             // After this deadline, frames pass through this method again, which notices a missing acknowledgement.
             long timeout = name == null ? ackTimeoutNanos : Math.min(ackTimeoutNanos, MOVED_PEER_ACK_TIMEOUT_NANOS);
             direct.allow(idle, waitingSince + timeout);

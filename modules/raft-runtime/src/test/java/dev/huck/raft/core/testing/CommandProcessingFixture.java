@@ -94,6 +94,7 @@ public final class CommandProcessingFixture {
     public boolean stampsByClock;
     /** The index of the last entry in the log. */
     private long last;
+
     private boolean isAwaited = true;
 
     private final List<LogEntry> log = new ArrayList<>();

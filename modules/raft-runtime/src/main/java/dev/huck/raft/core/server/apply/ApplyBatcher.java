@@ -45,7 +45,8 @@ final class ApplyBatcher {
             mayDelay = !isAwaited;
         }
         delayedBytes += bytes;
-        // The task is queued before the flag is read, and the other thread clears the flag before it looks at the queue.
+        // The task is queued before the flag is read, and the other thread clears the flag before it looks at the
+        // queue.
         tasks.add(apply);
         if (isAwaited || !isDelaying || delayedBytes > MAX_DELAYED_BYTES) {
             delayedBytes = 0;

@@ -332,7 +332,7 @@ public final class StateMachineRunner implements RequestOutcomes {
         for (int i = 0; i < committed.size(); i++) {
             bytes += committed.get(i).cost();
         }
-        parts.applyBatcher.submit(() -> applyEntries(committed, operations), bytes, isAwaited );
+        parts.applyBatcher.submit(() -> applyEntries(committed, operations), bytes, isAwaited);
     }
 
     private void applyEntries(
