@@ -64,21 +64,21 @@ class CommandCostBudgetTest {
      * in a message of its own if the next batch is late. Lower a budget when the cost falls.
      */
     private static final List<Budget> BUDGETS = List.of(
-            new Budget(Via.EMBEDDED, "SET", 1, 37_000, 3.4, 14, 7),
-            new Budget(Via.EMBEDDED, "SET", 64, 2_900, 3.4, 14, 7),
+            new Budget(Via.EMBEDDED, "SET", 1, 35_000, 3.4, 9, 7),
+            new Budget(Via.EMBEDDED, "SET", 64, 2_900, 3.4, 9, 7),
             new Budget(Via.EMBEDDED, "GET", 1, 19_800, 0, 4, 5),
             new Budget(Via.EMBEDDED, "GET", 64, 1_410, 0, 4, 5),
-            new Budget(Via.RESP, "SET", 1, 37_000, 3.4, 12, 7),
-            new Budget(Via.RESP, "SET", 64, 2_760, 3.4, 12, 7),
-            new Budget(Via.RESP, "GET", 1, 19_400, 0, 3, 5),
-            new Budget(Via.RESP, "GET", 64, 1_010, 0, 3, 5),
-            new Budget(Via.FOLLOWER, "SET", 1, 50_000, 3.4, 12, 9),
-            new Budget(Via.FOLLOWER, "SET", 64, 4_500, 3.4, 12, 9));
+            new Budget(Via.RESP, "SET", 1, 36_000, 3.4, 8, 7),
+            new Budget(Via.RESP, "SET", 64, 2_760, 3.4, 8, 7),
+            new Budget(Via.RESP, "GET", 1, 19_400, 0, 1, 5),
+            new Budget(Via.RESP, "GET", 64, 1_010, 0, 1, 5),
+            new Budget(Via.FOLLOWER, "SET", 1, 49_000, 3.4, 9, 9),
+            new Budget(Via.FOLLOWER, "SET", 64, 4_450, 3.4, 9, 9));
 
     private static final List<Budget> BUDGETS_WITH_SHARDS = List.of(
-            new Budget(Via.ONE_SHARD, "SET", 1, 60_000, 3.4, 13, 9),
-            new Budget(Via.ONE_SHARD, "SET", 64, 4_900, 3.4, 13, 9),
-            new Budget(Via.ALL_SHARDS, "SET", 64, 6_300, 10.2, 40, 24));
+            new Budget(Via.ONE_SHARD, "SET", 1, 57_000, 3.4, 10, 9),
+            new Budget(Via.ONE_SHARD, "SET", 64, 4_800, 3.4, 10, 9),
+            new Budget(Via.ALL_SHARDS, "SET", 64, 6_100, 10.2, 32, 24));
 
     private static final String VALUE = "v".repeat(100);
 
