@@ -21,9 +21,9 @@ final class DirectFrameWriter {
     /** Holds the frame that is being written, and afterwards whatever the socket has not taken. Null after a revocation. */
     private @Nullable ByteBuf buffer;
 
-    /** Allows direct writes until a time of {@link System#nanoTime}. */
+    /** Allows direct writes until a time of {@link System#nanoTime}, unless a frame is incomplete. */
     synchronized void allow(SharedSocketChannel idle, long until) {
-        channel = idle;
+        channel = hasRemainder() ? null : idle;
         deadline = until;
     }
 

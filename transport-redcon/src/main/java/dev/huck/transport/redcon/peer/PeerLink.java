@@ -110,6 +110,9 @@ public final class PeerLink {
     /** The frame that has been partially written. */
     private @Nullable OutboundFrame frame;
 
+    /** Completes when the socket has taken all chunks so far; null before the first chunk of a connection. */
+    private @Nullable ChannelFuture lastWrite;
+
     private long retryAt = System.nanoTime();
     private long backoffNanos = MIN_BACKOFF_NANOS;
 
@@ -312,6 +315,7 @@ public final class PeerLink {
         connector = null;
         channel = null;
         frame = null;
+        lastWrite = null;
         ReferenceCountUtil.release(direct.revoke());
         retryAt = System.nanoTime() + backoffNanos;
         backoffNanos = Math.min(2 * backoffNanos, MAX_BACKOFF_NANOS);
@@ -348,17 +352,13 @@ public final class PeerLink {
         if (piece != null && waitingSince == 0) {
             waitingSince = System.nanoTime();
         }
-        ChannelFuture last = null;
         while (piece != null) {
-            last = to.write(piece).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
+            lastWrite = to.write(piece).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
             piece = to.isWritable() ? nextChunk(to) : null;
         }
-        to.flush();
-        if (last != null
-                && last.isSuccess()
-                && frame == null
-                && to == channel
-                && to instanceof SharedSocketChannel idle) {
+        to.flush(); // May call this method again, which then writes further chunks.
+        boolean isIdle = to == channel && frame == null && lastWrite != null && lastWrite.isSuccess();
+        if (isIdle && waitingSince != 0 && to instanceof SharedSocketChannel idle) {
             // After this deadline, frames pass through this method again, which notices a missing acknowledgement.
             long timeout = name == null ? ackTimeoutNanos : Math.min(ackTimeoutNanos, MOVED_PEER_ACK_TIMEOUT_NANOS);
             direct.allow(idle, waitingSince + timeout);

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.huck.raft.api.spi.Lane;
 import dev.huck.transport.redcon.io.IoThreads;
 import io.netty.channel.EventLoop;
+import io.netty.channel.socket.SocketChannel;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -17,9 +19,14 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the direct writes of a link, whose event loop the tests keep busy. */
 class DirectFrameWriterTest {
+    /** Linux doubles this size, and so takes a little more than the chunks that a link passes to Netty at once. */
+    private static final int SEND_BUFFER_BYTES = 180 << 10;
+
     private final IoThreads threads = IoThreads.openForLinks();
     private final EventLoop loop = threads.group().next();
     private final HostResolver resolver = new HostResolver();
@@ -35,7 +42,7 @@ class DirectFrameWriterTest {
         link = new PeerLink(
                 "127.0.0.1:" + server.getLocalPort(),
                 loop,
-                threads.client(),
+                this::newChannel,
                 null,
                 resolver,
                 TimeUnit.HOURS.toNanos(1),
@@ -48,6 +55,12 @@ class DirectFrameWriterTest {
         in = new DataInputStream(accepted.getInputStream());
         in.readFully(new byte[PeerProtocol.GREETING_LENGTH]);
         expect(0, 10);
+    }
+
+    private SocketChannel newChannel() {
+        SocketChannel channel = threads.client().newChannel();
+        channel.config().setSendBufferSize(SEND_BUFFER_BYTES);
+        return channel;
     }
 
     @AfterEach
@@ -113,6 +126,23 @@ class DirectFrameWriterTest {
         for (int i = frames / 4 + 1; i <= frames; i++) {
             expect(i, 30_001);
         }
+    }
+
+    /** While Netty flushes the first chunks of a long frame, it asks for the rest, of which the socket takes only a part. */
+    @ParameterizedTest
+    @ValueSource(ints = {400, 450, 500, 550, 600})
+    void shortFrameStaysOutOfALongFrameThatFillsTheSocket(int kibibytes) throws Exception {
+        int length = kibibytes << 10;
+        send(1, length);
+        blockLoop();
+        assertEquals(length, in.readInt());
+        ByteArrayOutputStream frame = new ByteArrayOutputStream();
+        frame.write(in.readNBytes(in.available()));
+        send(2, 40);
+        resumed.complete(true);
+        frame.write(in.readNBytes(length - frame.size()));
+        assertArrayEquals(content(1, length), frame.toByteArray());
+        expect(2, 40);
     }
 
     private void send(int number, int length) {
