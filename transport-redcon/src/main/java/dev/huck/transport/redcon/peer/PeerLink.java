@@ -161,7 +161,8 @@ public final class PeerLink {
         boolean needsLoop;
         // The event loop ends the direct writes before it takes a frame from the queue, so no frame overtakes another.
         synchronized (queue) {
-            needsLoop = queue.isEmpty() && direct.tryWrite(frame) ? direct.hasRemainder() : queue.offer(lane, frame);
+            boolean isWritten = queue.isEmpty() && direct.tryWrite(frame);
+            needsLoop = isWritten ? direct.hasRemainder() : queue.offer(lane, frame);
         }
         if (needsLoop && !draining.getAndSet(true)) {
             execute(drain);
