@@ -43,7 +43,8 @@ public interface Gateway {
      * @param frame the frame; the engine detects corruption
      * @param sender called with the sender's advertised host:port before this method returns; not called if the frame
      *     does not contain that address or is for another node
-     * @return false if the frame is for another node, so the sender has a wrong address for that node
+     * @return false if the frame is for another node, so the sender has a wrong address for that node; or if it is
+     *     damaged
      */
     default boolean received(byte[] frame, Consumer<String> sender) {
         received(frame);

@@ -5,6 +5,7 @@ import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.coverage.CoverageMark;
+import dev.huck.raft.core.model.entry.Checksums;
 import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.model.message.PeerMessage;
 import dev.huck.raft.core.model.message.RaftMessage;
@@ -215,7 +216,7 @@ public final class PeerMessenger {
      * Decodes a frame on the transport's thread, and passes the message on if it is meant for this node.
      *
      * @param onSender receives the sender's address, if the frame is for this node
-     * @return false if the transport should close the link, because the frame is meant for another node or cluster
+     * @return false if the transport should close the link, because the frame is damaged, or meant for another node or cluster
      */
     public boolean received(byte[] frame, Consumer<String> onSender, BiConsumer<PeerEnvelope, PeerMessage> sink) {
         PeerEnvelope envelope;
@@ -223,7 +224,8 @@ public final class PeerMessenger {
             envelope = PeerCodec.decode(frame, protocolMax);
         } catch (MalformedFrameException e) {
             refuse("?", "an invalid frame: " + e.getMessage());
-            return true;
+            // After damage the link may have lost the bounds of its frames, which only a new connection restores.
+            return frame.length >= Integer.BYTES && Checksums.hasValidTrailer(frame);
         }
         if (envelope.senderAddress().length() > Member.MAX_ADDRESS_LENGTH) {
             refuse("?", "a sender's address of more than " + Member.MAX_ADDRESS_LENGTH + " characters");

@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.huck.raft.api.spi.Lane;
-import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Configuration.Settings;
-import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
+import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.message.ForwardingMessage;
 import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.model.message.TransportMessage;
@@ -129,9 +129,12 @@ class PeerMessengerTest {
         assertTrue(peers.received(frame(1, 1), senders::add, (envelope, taken) -> {}));
         assertFalse(peers.received(frame(1, 2), senders::add, (envelope, taken) -> {}), "another directory");
         assertFalse(peers.received(frame(2, 1), senders::add, (envelope, taken) -> {}), "another cluster");
-        assertTrue(
-                peers.received(new byte[9], senders::add, (envelope, taken) -> {}),
-                "the receiver of an invalid frame is unknown");
+        byte[] damaged = frame(1, 1);
+        damaged[damaged.length / 2] ^= 1;
+        assertFalse(peers.received(damaged, senders::add, (envelope, taken) -> {}), "a damaged frame");
+        assertFalse(peers.received(new byte[2], senders::add, (envelope, taken) -> {}), "a frame that is cut off");
+        peers.setProtocolMax(0);
+        assertTrue(peers.received(frame(1, 1), senders::add, (envelope, taken) -> {}), "a newer version");
         assertEquals(List.of("host:7"), senders);
     }
 
