@@ -173,7 +173,7 @@ public final class ReplyQueue {
                 afterSending.forEach(connection::whenSent);
                 afterSending.clear();
             }
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | OutOfMemoryError e) { // The transport may have run out of direct memory.
             LOG.warn("can't send replies to {}; closing its connection", connection.remote(), e);
             abort();
         }

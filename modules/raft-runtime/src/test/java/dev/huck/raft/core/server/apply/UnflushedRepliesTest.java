@@ -8,14 +8,16 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.core.engine.reply.ReplyResultCollector;
 import dev.huck.raft.core.server.connection.ClientSession;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import dev.huck.raft.core.testing.CommandProcessingFixture;
-import dev.huck.raft.core.testing.MeteredConnection;
 import dev.huck.raft.core.testing.MeteredConnection.UnflushedBytesMeter;
+import dev.huck.raft.core.testing.MeteredConnection;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,6 +67,23 @@ final class UnflushedRepliesTest {
         shell.manualThread.run();
         assertFlushes(1);
         assertTrue(meter.peakBytes <= MAX_UNFLUSHED_BYTES, meter.peakBytes + " bytes");
+    }
+
+    @Test
+    void transportWithoutMemoryLosesOnlyThatClient() {
+        ClientConnection starved = (ClientConnection) Proxy.newProxyInstance(
+                ClientConnection.class.getClassLoader(),
+                new Class<?>[] {ClientConnection.class},
+                (proxy, method, arguments) -> {
+                    if (method.getName().equals("flush")) {
+                        throw new OutOfMemoryError("direct buffer memory");
+                    }
+                    return method.invoke(connections.get(0), arguments);
+                });
+        sessions.set(0, new ClientSession(starved, shell.context, shell.machines));
+        all(Consistency.LOW, "get");
+        shell.manualThread.run();
+        assertEquals(1, connections.get(CLIENTS - 1).flushes);
     }
 
     @Test
