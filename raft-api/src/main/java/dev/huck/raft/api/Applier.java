@@ -42,8 +42,8 @@ public interface Applier {
      * Declares the command to be a read. It runs at the connection's consistency level or, if the connection has set
      * none, at the node's default level.
      *
-     * @param query reads the data and must not change it; runs on the state machine's thread once the consistency level
-     *     allows the read
+     * @param query reads the data and must not change it; runs on the state machine's thread, or as one of its
+     *     {@link ShortReads}, once the consistency level allows the read
      * @param respond writes the reply from the query's result, on the same thread
      * @param <R> the type of the query's result
      */
@@ -52,7 +52,8 @@ public interface Applier {
     /**
      * Declares the command to be a read whose handler reads the data and writes the reply in one step.
      *
-     * @param handler runs on the state machine's thread once the consistency level allows the read
+     * @param handler runs on the state machine's thread, or as one of its {@link ShortReads}, once the consistency level
+     *     allows the read
      * @param command passed to the handler
      */
     void read(ReadHandler handler, Command command);

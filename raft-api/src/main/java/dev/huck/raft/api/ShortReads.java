@@ -11,7 +11,7 @@ package dev.huck.raft.api;
 public interface ShortReads {
 
     /**
-     * Whether a read never blocks, and ends within about a millisecond. A longer read would delay other clients and the
+     * Whether a read never blocks, and ends within about 0.1 ms. A longer read would delay other clients and the
      * node's heartbeats. Called just before the read would run, so this method may look at the data. It must neither
      * change the data nor throw.
      *
