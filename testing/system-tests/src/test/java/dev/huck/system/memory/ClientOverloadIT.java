@@ -33,8 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @Tag("ci")
 class ClientOverloadIT {
-    private static final String SMALL_HEAP = "-Xms16m -Xmx64m -XX:+ExitOnOutOfMemoryError -XX:TieredStopAtLevel=1"
-            + " -XX:+UseSerialGC -XX:-UsePerfData -Xlog:disable -Xlog:all=warning:stderr";
+    /** With the default young generation, the full budgets would come close to the share at which writes get {@code OOM}. */
+    private static final String SMALL_HEAP = "-Xms16m -Xmx64m -Xmn12m -XX:+ExitOnOutOfMemoryError"
+            + " -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -Xlog:disable -Xlog:all=warning:stderr";
+
     private static final int CLIENTS = 1_000;
     private static final int HUGE_VALUE_BYTES = 900_000;
 
