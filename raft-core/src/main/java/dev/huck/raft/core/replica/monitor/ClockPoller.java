@@ -203,9 +203,11 @@ public final class ClockPoller {
             return;
         }
         if (!clock.isAgreed()) {
-            offset = wall == null
-                    ? round.own().low()
-                    : firstOffset(round, wall, reply.statistics().getOrDefault(AGREED, 0L), now);
+            long agreed = reply.statistics().getOrDefault(AGREED, 0L);
+            if (wall != null && agreed == 0 && raft.isRepairing() && raft.newestWallStamp() == 0) {
+                return; // A log that has lost all its entries can't tell which of two clocks is wrong.
+            }
+            offset = wall == null ? round.own().low() : firstOffset(round, wall, agreed, now);
         }
         if (wall != null && configuration.isVoter(reply.storeId())) {
             round.add(reply.storeId(), round.rangeOf(wall, now));
