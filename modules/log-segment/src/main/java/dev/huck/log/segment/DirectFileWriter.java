@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes whole blocks of a file past the page cache ({@code O_DIRECT}), on Linux. Data that is synced at once gains nothing
- * from that cache, and writing the cache back takes a third of a synced write's processor time.
+ * from that cache, and writing the cache back takes up to a third of a synced write's processor time.
  */
 final class DirectFileWriter implements Closeable {
     /** The offset and the length of each write are multiples of this size. */
