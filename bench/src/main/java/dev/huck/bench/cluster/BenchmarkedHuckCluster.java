@@ -1,6 +1,6 @@
 package dev.huck.bench.cluster;
 
-import dev.huck.bench.compare.Pausable;
+import dev.huck.bench.compare.PausableServers;
 import dev.huck.bench.load.OneShotClient;
 import dev.huck.bench.load.ResourceMonitor;
 import dev.huck.harness.Await;
@@ -12,7 +12,7 @@ import java.util.Collections;
 import java.util.List;
 
 /** A cluster of Huck nodes, each started as a process by the launcher script. */
-public final class BenchmarkedHuckCluster implements ServerUnderTest, Pausable {
+public final class BenchmarkedHuckCluster implements ServerUnderTest, PausableServers {
     private static final int MAX_VOTERS_WITH_SHARDS = 5;
 
     private final ChildProcesses children;

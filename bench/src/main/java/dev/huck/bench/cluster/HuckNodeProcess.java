@@ -1,6 +1,6 @@
 package dev.huck.bench.cluster;
 
-import dev.huck.bench.compare.Pausable;
+import dev.huck.bench.compare.PausableServers;
 import dev.huck.bench.load.OneShotClient;
 import dev.huck.bench.load.ResourceMonitor;
 import dev.huck.harness.Await;
@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A node of the Redis clone in its own process. It keeps its port when it is restarted. */
-public final class HuckNodeProcess implements ServerUnderTest, Pausable {
+public final class HuckNodeProcess implements ServerUnderTest, PausableServers {
     private final Path folder;
     private final boolean isSecure;
     private final int clusterPort;

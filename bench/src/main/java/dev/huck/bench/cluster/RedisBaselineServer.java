@@ -1,6 +1,6 @@
 package dev.huck.bench.cluster;
 
-import dev.huck.bench.compare.Pausable;
+import dev.huck.bench.compare.PausableServers;
 import dev.huck.bench.load.OneShotClient;
 import dev.huck.bench.load.ResourceMonitor;
 import dev.huck.harness.Await;
@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** A single redis-server with an append-only file. */
-public final class RedisBaselineServer implements ServerUnderTest, Pausable {
+public final class RedisBaselineServer implements ServerUnderTest, PausableServers {
     private final ChildProcesses children;
     private final Path folder;
     private final List<String> options;

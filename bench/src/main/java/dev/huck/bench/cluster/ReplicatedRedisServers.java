@@ -1,7 +1,7 @@
 package dev.huck.bench.cluster;
 
-import dev.huck.bench.compare.Alternation;
-import dev.huck.bench.compare.Pausable;
+import dev.huck.bench.compare.AlternatingRunner;
+import dev.huck.bench.compare.PausableServers;
 import dev.huck.bench.load.OneShotClient;
 import dev.huck.bench.load.ResourceMonitor;
 import dev.huck.harness.Await;
@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A redis-server with two replicas, all with {@code appendfsync always}. */
-public final class ReplicatedRedisServers implements ServerUnderTest, Pausable {
+public final class ReplicatedRedisServers implements ServerUnderTest, PausableServers {
     private static final int REPLICAS = 2;
 
     private final List<RedisBaselineServer> servers = new ArrayList<>();
@@ -23,7 +23,7 @@ public final class ReplicatedRedisServers implements ServerUnderTest, Pausable {
             for (int i = 0; i <= REPLICAS; i++) {
                 servers.add(new RedisBaselineServer(children, folder.resolve("" + i), "always"));
                 OneShotClient.call(
-                        servers.get(i).address(), "CONFIG", "SET", "repl-timeout", "" + Alternation.MAX_PAUSE_SECONDS);
+                        servers.get(i).address(), "CONFIG", "SET", "repl-timeout", "" + AlternatingRunner.MAX_PAUSE_SECONDS);
             }
             OneShotClient.call(address(), "CONFIG", "SET", "repl-diskless-sync-delay", "0");
             String[] master = address().split(":", -1);

@@ -1,6 +1,6 @@
 package dev.huck.bench.load;
 
-import dev.huck.bench.compare.Slice;
+import dev.huck.bench.compare.LoadSlice;
 import java.io.IOException;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
@@ -38,11 +38,11 @@ public record LoadResult(
     }
 
     /** Returns the figures that comparisons use, or fails if an operation has failed. */
-    public Slice slice() throws IOException {
+    public LoadSlice slice() throws IOException {
         if (errors > 0 || unanswered > 0) {
             throw new IOException("a compared load has failed: " + line());
         }
-        return new Slice(load.seconds(), perSecond, usage.serverMicros(), latency.p50(), latency.p99());
+        return new LoadSlice(load.seconds(), perSecond, usage.serverMicros(), latency.p50(), latency.p99());
     }
 
     /** Returns a one-line summary of the result. */

@@ -1,6 +1,6 @@
 package dev.huck.bench.report;
 
-import dev.huck.bench.compare.Ratio;
+import dev.huck.bench.compare.MedianRatio;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,7 +19,7 @@ public final class BarChart {
     private static final int LINE_HEIGHT = 20;
     private static final int BAR_HEIGHT = 14;
 
-    private record Bar(String label, Ratio ratio, boolean isHighlighted) {
+    private record Bar(String label, MedianRatio ratio, boolean isHighlighted) {
         double end() {
             return Math.max(ratio.median(), ratio.high());
         }
@@ -34,7 +34,7 @@ public final class BarChart {
     }
 
     /** Adds a bar to a group. A highlighted bar has a colour, and the others are grey. */
-    public BarChart add(String group, String label, Ratio ratio, boolean isHighlighted) {
+    public BarChart add(String group, String label, MedianRatio ratio, boolean isHighlighted) {
         groups.computeIfAbsent(group, name -> new ArrayList<>()).add(new Bar(label, ratio, isHighlighted));
         return this;
     }

@@ -1,6 +1,6 @@
 package dev.huck.bench.report;
 
-import dev.huck.bench.compare.Ratio;
+import dev.huck.bench.compare.MedianRatio;
 import dev.huck.bench.load.GcPauses;
 import dev.huck.bench.load.LoadResult;
 import dev.huck.bench.load.ProcessResourceUsage;
@@ -76,6 +76,6 @@ public record PerformanceMetrics(
 
     /** Returns the median of one metric; for an even number of values, the mean of the middle two. */
     public static <T> double median(List<T> things, ToDoubleFunction<T> figure) {
-        return Ratio.median(things.stream().mapToDouble(figure).toArray());
+        return MedianRatio.median(things.stream().mapToDouble(figure).toArray());
     }
 }

@@ -1,6 +1,6 @@
 package dev.huck.bench.report;
 
-import dev.huck.bench.compare.Ratio;
+import dev.huck.bench.compare.MedianRatio;
 import java.util.List;
 import java.util.Map;
 
@@ -18,7 +18,7 @@ public record ReportSection(
      *
      * @param isUpperLimit whether a lower ratio is better
      */
-    public record Target(String description, Ratio ratio, double goal, boolean isUpperLimit) {
+    public record Target(String description, MedianRatio ratio, double goal, boolean isUpperLimit) {
         String[] cells() {
             return new String[] {
                 description,

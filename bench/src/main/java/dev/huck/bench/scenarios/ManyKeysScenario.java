@@ -3,7 +3,7 @@ package dev.huck.bench.scenarios;
 import dev.huck.bench.cluster.BenchmarkedHuckCluster;
 import dev.huck.bench.cluster.HuckNodeProcess;
 import dev.huck.bench.cluster.RedisBaselineServer;
-import dev.huck.bench.compare.Ratio;
+import dev.huck.bench.compare.MedianRatio;
 import dev.huck.bench.load.LoadResult;
 import dev.huck.bench.load.OneShotClient;
 import dev.huck.bench.load.ProcessResourceUsage;
@@ -156,7 +156,7 @@ final class ManyKeysScenario implements BenchmarkScenario {
             ratios.add(new double[] {huckSeconds / redisSeconds});
         }
         findings.accept(ScenarioResult.of("restart after kill -9, until a read succeeds", ofHuck.median(), "s")
-                .withBaseline("Redis", ofRedis.median(), Ratio.estimate(ratios))
+                .withBaseline("Redis", ofRedis.median(), MedianRatio.estimate(ratios))
                 .atMost(1));
     }
 

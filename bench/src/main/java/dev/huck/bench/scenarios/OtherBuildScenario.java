@@ -1,7 +1,7 @@
 package dev.huck.bench.scenarios;
 
 import dev.huck.bench.cluster.BenchmarkedHuckCluster;
-import dev.huck.bench.compare.Alternation;
+import dev.huck.bench.compare.AlternatingRunner;
 import dev.huck.bench.load.protocol.LoadOperationMix;
 import dev.huck.bench.scenarios.ScenarioComparisons.Subject;
 import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
@@ -63,7 +63,7 @@ final class OtherBuildScenario implements ComparingScenario {
     }
 
     @Override
-    public void runRound(BenchmarkScenarioContext context, Alternation turns, ScenarioComparisons results)
+    public void runRound(BenchmarkScenarioContext context, AlternatingRunner turns, ScenarioComparisons results)
             throws IOException {
         Path script = baseline;
         if (script == null) {

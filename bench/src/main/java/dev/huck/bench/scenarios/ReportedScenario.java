@@ -1,7 +1,7 @@
 package dev.huck.bench.scenarios;
 
-import dev.huck.bench.compare.Alternation;
-import dev.huck.bench.compare.Ratio;
+import dev.huck.bench.compare.AlternatingRunner;
+import dev.huck.bench.compare.MedianRatio;
 import dev.huck.bench.report.BarChart;
 import dev.huck.bench.report.ReportSection;
 import dev.huck.bench.report.ReportSection.Target;
@@ -58,11 +58,11 @@ public enum ReportedScenario {
         List<Target> targets = new ArrayList<>();
         for (ScenarioResult result : results) {
             table.row(result.cells());
-            Ratio ratio = result.ratio();
+            MedianRatio ratio = result.ratio();
             if (ratio != null) {
                 if (result.unit().equals("/s") && ratio.hasInterval()) {
                     plot.add(result.description(), subject, ratio, true)
-                            .add(result.description(), result.baselineName(), Ratio.ONE, false);
+                            .add(result.description(), result.baselineName(), MedianRatio.ONE, false);
                 }
                 boolean isUpperLimit = Double.isFinite(result.maxGoal());
                 if (isUpperLimit || Double.isFinite(result.minGoal())) {
@@ -99,7 +99,7 @@ public enum ReportedScenario {
                 "%s, on 100,000 keys. Every acknowledged write is synced. %s Rounds: %d, each with %.0f s of warm-up, and"
                         + " %.0f s of each load on each server.",
                 load,
-                Alternation.METHOD,
+                AlternatingRunner.METHOD,
                 plan.rounds(),
                 plan.warmUp(),
                 plan.seconds());

@@ -1,9 +1,9 @@
 package dev.huck.bench.scenarios;
 
-import dev.huck.bench.compare.Alternation;
-import dev.huck.bench.compare.Candidate;
-import dev.huck.bench.compare.Comparison;
-import dev.huck.bench.compare.Slice;
+import dev.huck.bench.compare.AlternatingRunner;
+import dev.huck.bench.compare.BenchmarkSubject;
+import dev.huck.bench.compare.PairedSlices;
+import dev.huck.bench.compare.LoadSlice;
 import dev.huck.bench.scenarios.support.MeasurementPlan;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -37,23 +37,23 @@ final class ScenarioComparisons {
     }
 
     private final MeasurementPlan plan;
-    private final Map<Subject, Comparison> comparisons = new LinkedHashMap<>();
+    private final Map<Subject, PairedSlices> comparisons = new LinkedHashMap<>();
 
     ScenarioComparisons(MeasurementPlan plan) {
         this.plan = plan;
     }
 
     /** Lets a load and its baseline take turns, and returns the load's figures. */
-    Slice compare(Alternation turns, Subject subject, Candidate ours, Candidate baseline) throws IOException {
+    LoadSlice compare(AlternatingRunner turns, Subject subject, BenchmarkSubject ours, BenchmarkSubject baseline) throws IOException {
         turns.warmUp(List.of(ours, baseline), LOAD_WARM_UP_SECONDS);
-        List<List<Slice>> slices = turns.measure(List.of(ours, baseline), plan.seconds());
+        List<List<LoadSlice>> slices = turns.measure(List.of(ours, baseline), plan.seconds());
         add(subject, slices.get(0), slices.get(1));
-        return Slice.join(slices.get(0));
+        return LoadSlice.join(slices.get(0));
     }
 
     /** Adds a round to a comparison. */
-    void add(Subject subject, List<Slice> ours, List<Slice> baseline) {
-        comparisons.computeIfAbsent(subject, absent -> new Comparison()).add(ours, baseline);
+    void add(Subject subject, List<LoadSlice> ours, List<LoadSlice> baseline) {
+        comparisons.computeIfAbsent(subject, absent -> new PairedSlices()).add(ours, baseline);
     }
 
     /** Reports the rate, the 99th percentile of the latency and the CPU time of each comparison. */
@@ -61,10 +61,10 @@ final class ScenarioComparisons {
         comparisons.forEach((subject, compared) -> {
             String what = subject.description;
             String baseline = subject.baselineName;
-            findings.accept(ScenarioResult.of(what, compared, Slice::rate, "/s", baseline)
+            findings.accept(ScenarioResult.of(what, compared, LoadSlice::rate, "/s", baseline)
                     .atLeast(subject.minRate));
-            findings.accept(ScenarioResult.of(what + ": p99", compared, Slice::p99Micros, "µs", baseline));
-            findings.accept(ScenarioResult.of(what + ": CPU time", compared, Slice::cpuMicros, "µs", baseline)
+            findings.accept(ScenarioResult.of(what + ": p99", compared, LoadSlice::p99Micros, "µs", baseline));
+            findings.accept(ScenarioResult.of(what + ": CPU time", compared, LoadSlice::cpuMicros, "µs", baseline)
                     .atMost(subject.maxCpu));
         });
     }

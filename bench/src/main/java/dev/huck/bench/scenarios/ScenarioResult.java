@@ -1,8 +1,8 @@
 package dev.huck.bench.scenarios;
 
-import dev.huck.bench.compare.Comparison;
-import dev.huck.bench.compare.Ratio;
-import dev.huck.bench.compare.Slice;
+import dev.huck.bench.compare.PairedSlices;
+import dev.huck.bench.compare.MedianRatio;
+import dev.huck.bench.compare.LoadSlice;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ record ScenarioResult(
         String unit,
         @Nullable Double baseline,
         String baselineName,
-        @Nullable Ratio ratio,
+        @Nullable MedianRatio ratio,
         double minGoal,
         double maxGoal) {
 
@@ -35,7 +35,7 @@ record ScenarioResult(
 
     /** Creates a result without a goal from one figure of a comparison. */
     static ScenarioResult of(
-            String description, Comparison compared, ToDoubleFunction<Slice> figure, String unit, String baselineName) {
+            String description, PairedSlices compared, ToDoubleFunction<LoadSlice> figure, String unit, String baselineName) {
         return of(description, figure.applyAsDouble(compared.subject()), unit)
                 .withBaseline(baselineName, figure.applyAsDouble(compared.baseline()), compared.ratio(figure));
     }
@@ -45,10 +45,10 @@ record ScenarioResult(
     }
 
     ScenarioResult withBaseline(String name, double other) {
-        return withBaseline(name, other, new Ratio(value / other, 0, 0));
+        return withBaseline(name, other, new MedianRatio(value / other, 0, 0));
     }
 
-    ScenarioResult withBaseline(String name, double other, Ratio measured) {
+    ScenarioResult withBaseline(String name, double other, MedianRatio measured) {
         return new ScenarioResult(description, value, unit, other, name, measured, minGoal, maxGoal);
     }
 

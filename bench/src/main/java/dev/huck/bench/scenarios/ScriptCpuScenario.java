@@ -3,9 +3,9 @@ package dev.huck.bench.scenarios;
 import dev.huck.bench.cluster.BenchmarkedHuckCluster;
 import dev.huck.bench.cluster.RedisBaselineServer;
 import dev.huck.bench.cluster.ServerUnderTest;
-import dev.huck.bench.compare.Alternation;
-import dev.huck.bench.compare.Candidate;
-import dev.huck.bench.compare.Pausable;
+import dev.huck.bench.compare.AlternatingRunner;
+import dev.huck.bench.compare.BenchmarkSubject;
+import dev.huck.bench.compare.PausableServers;
 import dev.huck.bench.load.LoadGenerator;
 import dev.huck.bench.load.OneShotClient;
 import dev.huck.bench.load.protocol.LoadOperationMix;
@@ -68,13 +68,13 @@ final class ScriptCpuScenario implements ComparingScenario {
     }
 
     @Override
-    public void runRound(BenchmarkScenarioContext context, Alternation turns, ScenarioComparisons results)
+    public void runRound(BenchmarkScenarioContext context, AlternatingRunner turns, ScenarioComparisons results)
             throws IOException {
         try (RedisBaselineServer redis = turns.start(context::redis);
                 BenchmarkedHuckCluster huck = turns.start(() -> context.pausableCluster(1))) {
             for (MeasuredScript script : SCRIPTS) {
-                Candidate onRedis = calls(turns, redis, script);
-                Candidate onHuck = calls(turns, huck, script);
+                BenchmarkSubject onRedis = calls(turns, redis, script);
+                BenchmarkSubject onHuck = calls(turns, huck, script);
                 turns.warmUp(List.of(onHuck), context.plan().warmUp() / 2);
                 results.compare(turns, new Subject(script.name(), "Redis").cpuAtMost(script.goal()), onHuck, onRedis);
             }
@@ -82,8 +82,8 @@ final class ScriptCpuScenario implements ComparingScenario {
     }
 
     /** Empties a server, loads a script into it, and returns the load that calls the script. */
-    private static <T extends ServerUnderTest & Pausable> Candidate calls(
-            Alternation turns, T server, MeasuredScript script) throws IOException {
+    private static <T extends ServerUnderTest & PausableServers> BenchmarkSubject calls(
+            AlternatingRunner turns, T server, MeasuredScript script) throws IOException {
         turns.switchTo(server);
         String address = server.address();
         OneShotClient.call(address, "FLUSHALL");
@@ -98,7 +98,7 @@ final class ScriptCpuScenario implements ComparingScenario {
                 "key:" + RespCommandProtocol.NUMBER,
                 "60",
                 "100");
-        return new Candidate(server, seconds -> LoadGenerator.run(
+        return new BenchmarkSubject(server, seconds -> LoadGenerator.run(
                         CLIENTS.spec(List.of(address), seconds), calls, server.resourceMonitor())
                 .slice());
     }

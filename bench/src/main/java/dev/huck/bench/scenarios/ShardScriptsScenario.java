@@ -1,8 +1,8 @@
 package dev.huck.bench.scenarios;
 
 import dev.huck.bench.cluster.BenchmarkedHuckCluster;
-import dev.huck.bench.compare.Alternation;
-import dev.huck.bench.compare.Candidate;
+import dev.huck.bench.compare.AlternatingRunner;
+import dev.huck.bench.compare.BenchmarkSubject;
 import dev.huck.bench.load.LoadGenerator;
 import dev.huck.bench.load.protocol.LoadProtocol;
 import dev.huck.bench.load.protocol.RespCommandProtocol;
@@ -30,7 +30,7 @@ final class ShardScriptsScenario implements ComparingScenario {
     }
 
     @Override
-    public void runRound(BenchmarkScenarioContext context, Alternation turns, ScenarioComparisons results)
+    public void runRound(BenchmarkScenarioContext context, AlternatingRunner turns, ScenarioComparisons results)
             throws IOException {
         try (BenchmarkedHuckCluster one = turns.start(() -> context.pausableCluster(1, "--shards", "1"))) {
             new ShardLayout(one, 1).awaitSettled();
@@ -46,11 +46,11 @@ final class ShardScriptsScenario implements ComparingScenario {
         }
     }
 
-    private static Candidate scripts(BenchmarkedHuckCluster cluster) {
+    private static BenchmarkSubject scripts(BenchmarkedHuckCluster cluster) {
         SplittableRandom random = new SplittableRandom();
         LoadProtocol calls = RespCommandProtocol.of(
                 () -> random.nextLong(CLIENTS.keys()), "EVAL", SCRIPT, "1", "sum:" + RespCommandProtocol.NUMBER);
-        return new Candidate(cluster, seconds -> LoadGenerator.run(
+        return new BenchmarkSubject(cluster, seconds -> LoadGenerator.run(
                         CLIENTS.spec(cluster.addresses(), seconds), calls, cluster.resourceMonitor())
                 .slice());
     }

@@ -2,9 +2,9 @@ package dev.huck.bench.scenarios;
 
 import dev.huck.bench.cluster.BenchmarkedHuckCluster;
 import dev.huck.bench.cluster.HuckNodeProcess;
-import dev.huck.bench.compare.Alternation;
-import dev.huck.bench.compare.Candidate;
-import dev.huck.bench.compare.Slice;
+import dev.huck.bench.compare.AlternatingRunner;
+import dev.huck.bench.compare.BenchmarkSubject;
+import dev.huck.bench.compare.LoadSlice;
 import dev.huck.bench.load.LoadGenerator;
 import dev.huck.bench.load.protocol.LoadOperationMix;
 import dev.huck.bench.load.protocol.LoadProtocol;
@@ -33,7 +33,7 @@ final class ShardThroughputScenario implements ComparingScenario {
     }
 
     @Override
-    public void runRound(BenchmarkScenarioContext context, Alternation turns, ScenarioComparisons results)
+    public void runRound(BenchmarkScenarioContext context, AlternatingRunner turns, ScenarioComparisons results)
             throws IOException {
         try (BenchmarkedHuckCluster plain = turns.start(() -> context.pausableCluster(3));
                 BenchmarkedHuckCluster sharded = turns.start(() -> context.cluster(3, SHARDED))) {
@@ -44,17 +44,17 @@ final class ShardThroughputScenario implements ComparingScenario {
             List<String> leaders = layout.leaders().stream()
                     .map(HuckNodeProcess::clusterAddress)
                     .toList();
-            Candidate oneGroup = new ComparedLoad(LoadOperationMix.SET, SETS.pipeline()).on(plain);
-            Candidate clusterPort = new Candidate(
+            BenchmarkSubject oneGroup = new ComparedLoad(LoadOperationMix.SET, SETS.pipeline()).on(plain);
+            BenchmarkSubject clusterPort = new BenchmarkSubject(
                     sharded, seconds -> LoadGenerator.run(SETS.spec(leaders, seconds), sets, sharded.resourceMonitor())
                             .slice());
-            Candidate usualPort = new Candidate(sharded, seconds -> LoadGenerator.run(
+            BenchmarkSubject usualPort = new BenchmarkSubject(sharded, seconds -> LoadGenerator.run(
                             SETS.spec(sharded.addresses(), seconds), sharded.resourceMonitor())
                     .slice());
             turns.warmUp(
                     List.of(oneGroup, clusterPort, oneGroup, usualPort),
                     context.plan().warmUp() / 2);
-            List<List<Slice>> slices = turns.measure(
+            List<List<LoadSlice>> slices = turns.measure(
                     List.of(oneGroup, clusterPort, usualPort), context.plan().seconds());
             results.add(
                     new Subject("three shards, cluster port", "one group").rateAtLeast(0.8),

@@ -7,7 +7,7 @@ import static dev.huck.bench.load.protocol.LoadOperationMix.ZADD;
 
 import dev.huck.bench.cluster.BenchmarkedHuckCluster;
 import dev.huck.bench.cluster.RedisBaselineServer;
-import dev.huck.bench.compare.Alternation;
+import dev.huck.bench.compare.AlternatingRunner;
 import dev.huck.bench.load.protocol.LoadOperationMix;
 import dev.huck.bench.scenarios.ScenarioComparisons.Subject;
 import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
@@ -41,7 +41,7 @@ final class SingleNodeScenario implements ComparingScenario {
     }
 
     @Override
-    public void runRound(BenchmarkScenarioContext context, Alternation turns, ScenarioComparisons results)
+    public void runRound(BenchmarkScenarioContext context, AlternatingRunner turns, ScenarioComparisons results)
             throws IOException {
         List<Row> rows = new ArrayList<>(ROWS);
         if (!context.plan().isBrief()) {

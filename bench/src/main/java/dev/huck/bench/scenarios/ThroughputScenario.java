@@ -8,8 +8,8 @@ import static dev.huck.bench.load.protocol.LoadOperationMix.SET_WAITAOF;
 import dev.huck.bench.cluster.BenchmarkedHuckCluster;
 import dev.huck.bench.cluster.ReplicatedRedisServers;
 import dev.huck.bench.cluster.ServerUnderTest;
-import dev.huck.bench.compare.Alternation;
-import dev.huck.bench.compare.Slice;
+import dev.huck.bench.compare.AlternatingRunner;
+import dev.huck.bench.compare.LoadSlice;
 import dev.huck.bench.scenarios.ScenarioComparisons.Subject;
 import dev.huck.bench.scenarios.support.BenchmarkScenarioContext;
 import dev.huck.bench.scenarios.support.MeasurementPlan;
@@ -36,18 +36,18 @@ final class ThroughputScenario implements ComparingScenario {
     }
 
     @Override
-    public void runRound(BenchmarkScenarioContext context, Alternation turns, ScenarioComparisons results)
+    public void runRound(BenchmarkScenarioContext context, AlternatingRunner turns, ScenarioComparisons results)
             throws IOException {
         try (ReplicatedRedisServers redis = turns.start(context::replicatedRedis)) {
             BASE.fill(redis);
             firstSets(redis); // Warms up the load generator, which would otherwise slow down the new cluster.
             try (BenchmarkedHuckCluster huck = turns.start(() -> context.pausableCluster(3))) {
-                Slice first = firstSets(huck);
+                LoadSlice first = firstSets(huck);
                 BASE.fill(huck);
                 turns.warmUp(
                         List.of(PIPELINED.on(huck), UNPIPELINED.on(huck)),
                         context.plan().warmUp() / 2);
-                Slice warm = compare(turns, UNPIPELINED, huck, redis, results);
+                LoadSlice warm = compare(turns, UNPIPELINED, huck, redis, results);
                 compare(turns, PIPELINED, huck, redis, results);
                 results.add(
                         new Subject("a new cluster's first 40,000 SETs, pipeline 1", "its warm rate").rateAtLeast(0.6),
@@ -58,15 +58,15 @@ final class ThroughputScenario implements ComparingScenario {
         }
     }
 
-    private static Slice firstSets(ServerUnderTest server) throws IOException {
+    private static LoadSlice firstSets(ServerUnderTest server) throws IOException {
         return BASE.withConnections(BASE.connections(), 1)
                 .withKeys(FIRST_SETS)
                 .setEachKey(server)
                 .slice();
     }
 
-    private static Slice compare(
-            Alternation turns,
+    private static LoadSlice compare(
+            AlternatingRunner turns,
             ComparedLoad load,
             BenchmarkedHuckCluster huck,
             ReplicatedRedisServers redis,
@@ -80,7 +80,7 @@ final class ThroughputScenario implements ComparingScenario {
     }
 
     private static void compareFollower(
-            MeasurementPlan plan, Alternation turns, BenchmarkedHuckCluster huck, ScenarioComparisons results)
+            MeasurementPlan plan, AlternatingRunner turns, BenchmarkedHuckCluster huck, ScenarioComparisons results)
             throws IOException {
         turns.switchTo(huck);
         String follower = huck.follower().address();

@@ -1,9 +1,9 @@
 package dev.huck.bench.scenarios;
 
 import dev.huck.bench.cluster.BenchmarkedHuckCluster;
-import dev.huck.bench.compare.Alternation;
-import dev.huck.bench.compare.Candidate;
-import dev.huck.bench.compare.Slice;
+import dev.huck.bench.compare.AlternatingRunner;
+import dev.huck.bench.compare.BenchmarkSubject;
+import dev.huck.bench.compare.LoadSlice;
 import dev.huck.bench.load.OneShotClient;
 import dev.huck.bench.load.ResourceMonitor;
 import dev.huck.bench.load.protocol.LoadOperationMix;
@@ -29,7 +29,7 @@ final class TlsOverheadScenario implements ComparingScenario {
     }
 
     @Override
-    public void runRound(BenchmarkScenarioContext context, Alternation turns, ScenarioComparisons results)
+    public void runRound(BenchmarkScenarioContext context, AlternatingRunner turns, ScenarioComparisons results)
             throws IOException {
         Path certificate = context.folder().resolve("node.crt");
         Path key = context.folder().resolve("node.key");
@@ -53,14 +53,14 @@ final class TlsOverheadScenario implements ComparingScenario {
     }
 
     /** Returns the load of a client that connects, sends one command and disconnects, again and again. */
-    private static Candidate connections(BenchmarkedHuckCluster cluster) {
-        return new Candidate(cluster, seconds -> {
+    private static BenchmarkSubject connections(BenchmarkedHuckCluster cluster) {
+        return new BenchmarkSubject(cluster, seconds -> {
             String address = cluster.address();
-            connectFor(address, Alternation.LEAD_IN_SECONDS);
+            connectFor(address, AlternatingRunner.LEAD_IN_SECONDS);
             ResourceMonitor monitor = cluster.resourceMonitor();
             monitor.begin();
             Histogram micros = connectFor(address, seconds);
-            return new Slice(
+            return new LoadSlice(
                     seconds,
                     1e6 / micros.getMean(),
                     monitor.end(micros.getTotalCount()).serverMicros(),

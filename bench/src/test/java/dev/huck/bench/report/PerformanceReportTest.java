@@ -3,7 +3,7 @@ package dev.huck.bench.report;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.bench.compare.Ratio;
+import dev.huck.bench.compare.MedianRatio;
 import dev.huck.bench.report.ReportSection.Target;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +41,7 @@ class PerformanceReportTest {
     @Test
     void targetIsNotRounded() throws IOException {
         PerformanceReport report = new PerformanceReport(folder, List.of("part"));
-        List<Target> targets = List.of(new Target("part", new Ratio(0.87, 0.86, 0.9), 0.85, false));
+        List<Target> targets = List.of(new Target("part", new MedianRatio(0.87, 0.86, 0.9), 0.85, false));
         report.save("part", Map.of(), new ReportSection("part", "text\n", Map.of(), targets, false));
 
         String text = Files.readString(report.file());
@@ -51,9 +51,9 @@ class PerformanceReportTest {
     @Test
     void barsAndIntervalsAreProportionalWithinTheirGroup() {
         String svg = new BarChart("a < b")
-                .add("small", "one", Ratio.ONE, true)
-                .add("small", "three", new Ratio(3, 2, 4), false)
-                .add("large", "many", new Ratio(60, 0, 0), true)
+                .add("small", "one", MedianRatio.ONE, true)
+                .add("small", "three", new MedianRatio(3, 2, 4), false)
+                .add("large", "many", new MedianRatio(60, 0, 0), true)
                 .svg();
 
         assertTrue(
@@ -67,7 +67,7 @@ class PerformanceReportTest {
                 part,
                 Map.of("Java", java),
                 new ReportSection(
-                        part, "text\n", Map.of(), List.of(new Target(part, new Ratio(ratio, 0, 0), 2, false)), false));
+                        part, "text\n", Map.of(), List.of(new Target(part, new MedianRatio(ratio, 0, 0), 2, false)), false));
         return Files.readString(report.file());
     }
 }

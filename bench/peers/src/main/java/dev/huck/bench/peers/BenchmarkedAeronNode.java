@@ -1,6 +1,6 @@
 package dev.huck.bench.peers;
 
-import dev.huck.bench.compare.Alternation;
+import dev.huck.bench.compare.AlternatingRunner;
 import io.aeron.archive.Archive;
 import io.aeron.archive.client.AeronArchive;
 import io.aeron.cluster.ClusteredMediaDriver;
@@ -69,7 +69,7 @@ final class BenchmarkedAeronNode implements BenchmarkedRaftNode {
 
     /** Sets the timeouts of all components at once. Aeron requires two of them to be longer than the others. */
     private static void setTimeouts() {
-        int pause = Alternation.MAX_PAUSE_SECONDS;
+        int pause = AlternatingRunner.MAX_PAUSE_SECONDS;
         System.setProperty("aeron.driver.timeout", "" + TimeUnit.SECONDS.toMillis(pause));
         for (String name : List.of(
                 "client.liveness",

@@ -1,6 +1,6 @@
 package dev.huck.bench.peers;
 
-import dev.huck.bench.compare.Alternation;
+import dev.huck.bench.compare.AlternatingRunner;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
@@ -33,8 +33,8 @@ final class BenchmarkedHuckNode implements BenchmarkedRaftNode {
                 .directory(config.folder())
                 .address(config.address())
                 .backend(backend)
-                .electionTimeoutMin(Duration.ofSeconds(Alternation.MAX_PAUSE_SECONDS))
-                .electionTimeoutMax(Duration.ofSeconds(Alternation.MAX_PAUSE_SECONDS + 1))
+                .electionTimeoutMin(Duration.ofSeconds(AlternatingRunner.MAX_PAUSE_SECONDS))
+                .electionTimeoutMax(Duration.ofSeconds(AlternatingRunner.MAX_PAUSE_SECONDS + 1))
                 .durability(Durability.valueOf(
                         config.setup().setting(DURABILITY, "high").toUpperCase(Locale.ROOT)));
         if (config.number() > 0) {

@@ -1,6 +1,6 @@
 package dev.huck.bench.peers;
 
-import dev.huck.bench.compare.Alternation;
+import dev.huck.bench.compare.AlternatingRunner;
 import io.microraft.RaftConfig;
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
@@ -38,7 +38,7 @@ final class BenchmarkedMicroRaftNode implements BenchmarkedRaftNode {
                 .setLocalEndpoint(self)
                 .setInitialGroupMembers(members)
                 .setConfig(RaftConfig.newBuilder()
-                        .setLeaderHeartbeatTimeoutSecs(Alternation.MAX_PAUSE_SECONDS)
+                        .setLeaderHeartbeatTimeoutSecs(AlternatingRunner.MAX_PAUSE_SECONDS)
                         .build())
                 .setTransport(transport)
                 .setModelFactory(models)

@@ -1,12 +1,12 @@
 package dev.huck.bench.peers;
 
-import dev.huck.bench.compare.Alternation;
+import dev.huck.bench.compare.AlternatingRunner;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One of three nodes of a Raft library, embedded in this process. The node runs until the process ends. Its timeouts are
- * raised, so that a cluster keeps its leader if all nodes are paused for {@link Alternation#MAX_PAUSE_SECONDS}.
+ * raised, so that a cluster keeps its leader if all nodes are paused for {@link AlternatingRunner#MAX_PAUSE_SECONDS}.
  */
 interface BenchmarkedRaftNode {
     /** Receives the outcome of a submitted command. */

@@ -1,6 +1,6 @@
 package dev.huck.bench.peers;
 
-import dev.huck.bench.compare.Alternation;
+import dev.huck.bench.compare.AlternatingRunner;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
@@ -73,7 +73,7 @@ final class BenchmarkedRatisNode implements BenchmarkedRaftNode {
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, TimeDuration.valueOf(1, TimeUnit.SECONDS));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, TimeDuration.valueOf(2, TimeUnit.SECONDS));
         // The shortest timeout sets the heartbeat interval, and need not cover a pause, which a follower notices.
-        TimeDuration pause = TimeDuration.valueOf(Alternation.MAX_PAUSE_SECONDS, TimeUnit.SECONDS);
+        TimeDuration pause = TimeDuration.valueOf(AlternatingRunner.MAX_PAUSE_SECONDS, TimeUnit.SECONDS);
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, pause);
         RaftServerConfigKeys.Rpc.setSlownessTimeout(properties, pause);
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, pause);

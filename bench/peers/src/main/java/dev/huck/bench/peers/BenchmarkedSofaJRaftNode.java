@@ -10,7 +10,7 @@ import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
-import dev.huck.bench.compare.Alternation;
+import dev.huck.bench.compare.AlternatingRunner;
 import java.nio.ByteBuffer;
 
 /**
@@ -49,7 +49,7 @@ final class BenchmarkedSofaJRaftNode implements BenchmarkedRaftNode {
     public void raiseTimeouts() {
         RaftOptions options = node.getRaftOptions();
         int heartbeatMillis = node.getOptions().getElectionTimeoutMs() / options.getElectionHeartbeatFactor();
-        int timeoutMillis = Alternation.MAX_PAUSE_SECONDS * 1000;
+        int timeoutMillis = AlternatingRunner.MAX_PAUSE_SECONDS * 1000;
         options.setElectionHeartbeatFactor(timeoutMillis / heartbeatMillis);
         node.resetElectionTimeoutMs(timeoutMillis);
     }

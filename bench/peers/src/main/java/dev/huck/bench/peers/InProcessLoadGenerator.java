@@ -1,6 +1,6 @@
 package dev.huck.bench.peers;
 
-import dev.huck.bench.compare.Alternation;
+import dev.huck.bench.compare.AlternatingRunner;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -34,7 +34,7 @@ final class InProcessLoadGenerator {
 
     /** Submits commands for a lead-in and then for the given time, and waits until all of them are answered. */
     LoadMeasurement run(long nanos) {
-        submitFor((long) (Alternation.LEAD_IN_SECONDS * 1e9), outstanding);
+        submitFor((long) (AlternatingRunner.LEAD_IN_SECONDS * 1e9), outstanding);
         long begin = System.nanoTime();
         long before = answered.get();
         measurementStart = begin;

@@ -1,10 +1,10 @@
 package dev.huck.bench.peers;
 
 import dev.huck.bench.cluster.BenchmarkHost;
-import dev.huck.bench.compare.Alternation;
-import dev.huck.bench.compare.Candidate;
-import dev.huck.bench.compare.Comparison;
-import dev.huck.bench.compare.Slice;
+import dev.huck.bench.compare.AlternatingRunner;
+import dev.huck.bench.compare.BenchmarkSubject;
+import dev.huck.bench.compare.PairedSlices;
+import dev.huck.bench.compare.LoadSlice;
 import dev.huck.bench.peers.LibraryComparisonReport.Load;
 import dev.huck.bench.report.ReportTable;
 import java.io.File;
@@ -33,7 +33,7 @@ record LibraryComparison(Path folder, List<Integer> outstanding, LibrarySetup su
 
     /** The seconds under load that this measurement takes, with its lead-ins. */
     private static final double EARLY_WINDOW_SECONDS =
-            EARLY_MEASURED_SECONDS * (1 + Alternation.LEAD_IN_SECONDS / Alternation.SLICE_SECONDS);
+            EARLY_MEASURED_SECONDS * (1 + AlternatingRunner.LEAD_IN_SECONDS / AlternatingRunner.SLICE_SECONDS);
 
     /** A lighter load takes other paths through the code, so it has a warm-up of its own: this part of the first one. */
     private static final double LIGHTER_WARM_UP_FRACTION = 0.125;
@@ -61,7 +61,7 @@ record LibraryComparison(Path folder, List<Integer> outstanding, LibrarySetup su
         LibraryComparisonReport report = new LibraryComparisonReport(subject);
         for (int round = 1; round <= groups.get(0).rounds(); round++) {
             BenchmarkHost.sync(Files.createDirectories(folder));
-            Alternation turns = new Alternation();
+            AlternatingRunner turns = new AlternatingRunner();
             try (RaftLibraryCluster own = turns.start(() -> new RaftLibraryCluster(folder.resolve("0"), subject))) {
                 for (int i = 0; i < groups.size() && round <= groups.get(i).rounds(); i++) {
                     try {
@@ -79,7 +79,7 @@ record LibraryComparison(Path folder, List<Integer> outstanding, LibrarySetup su
     }
 
     private void measure(
-            Alternation turns, RaftLibraryCluster own, Group group, boolean isFirst, LibraryComparisonReport report)
+            AlternatingRunner turns, RaftLibraryCluster own, Group group, boolean isFirst, LibraryComparisonReport report)
             throws IOException {
         List<RaftLibraryCluster> others = new ArrayList<>();
         try {
@@ -115,20 +115,20 @@ record LibraryComparison(Path folder, List<Integer> outstanding, LibrarySetup su
 
     /** Measures a load on clusters, of which the first is the subject's. */
     private static void measure(
-            Alternation turns, List<RaftLibraryCluster> all, Load load, double seconds, LibraryComparisonReport report)
+            AlternatingRunner turns, List<RaftLibraryCluster> all, Load load, double seconds, LibraryComparisonReport report)
             throws IOException {
-        List<List<Slice>> slices = turns.measure(candidates(all, load.outstanding()), seconds);
+        List<List<LoadSlice>> slices = turns.measure(candidates(all, load.outstanding()), seconds);
         report.addSubject(load, slices.get(0));
         for (int i = 1; i < all.size(); i++) {
             report.add(load, all.get(i).setup(), slices.get(0), slices.get(i));
-            Comparison round = new Comparison().add(slices.get(0), slices.get(i));
+            PairedSlices round = new PairedSlices().add(slices.get(0), slices.get(i));
             System.err.printf(
                     "%s, against %s: rate %s, CPU time %s%n",
-                    load, all.get(i).setup(), round.ratio(Slice::rate), round.ratio(Slice::cpuMicros));
+                    load, all.get(i).setup(), round.ratio(LoadSlice::rate), round.ratio(LoadSlice::cpuMicros));
         }
     }
 
-    private static List<Candidate> candidates(List<RaftLibraryCluster> clusters, int inFlight) {
+    private static List<BenchmarkSubject> candidates(List<RaftLibraryCluster> clusters, int inFlight) {
         return clusters.stream().map(cluster -> cluster.candidate(inFlight)).toList();
     }
 
@@ -137,7 +137,7 @@ record LibraryComparison(Path folder, List<Integer> outstanding, LibrarySetup su
         StringBuilder text = new StringBuilder(("Three processes embed a node each, and the leader's process keeps"
                         + " commands of 100 bytes in flight. CPU time is that of all three processes per command. Flags of"
                         + " every JVM: %s. %s\n\n")
-                .formatted(tuningFlags(), Alternation.METHOD));
+                .formatted(tuningFlags(), AlternatingRunner.METHOD));
         ReportTable table = new ReportTable("compared with " + subject, "rounds", "warm-up, s", "measured, s");
         for (Group group : groups) {
             table.row(

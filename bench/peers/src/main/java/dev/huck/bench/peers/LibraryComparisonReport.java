@@ -1,8 +1,8 @@
 package dev.huck.bench.peers;
 
-import dev.huck.bench.compare.Comparison;
-import dev.huck.bench.compare.Ratio;
-import dev.huck.bench.compare.Slice;
+import dev.huck.bench.compare.PairedSlices;
+import dev.huck.bench.compare.MedianRatio;
+import dev.huck.bench.compare.LoadSlice;
 import dev.huck.bench.report.BarChart;
 import dev.huck.bench.report.ReportTable;
 import java.util.ArrayList;
@@ -37,10 +37,10 @@ final class LibraryComparisonReport {
     private final LibrarySetup subject;
 
     /** The subject's slices, from the heaviest load to the lightest, and the early one last. */
-    private final Map<Load, List<Slice>> ofSubject = new TreeMap<>(
+    private final Map<Load, List<LoadSlice>> ofSubject = new TreeMap<>(
             Comparator.comparing(Load::isEarly).thenComparing(Load::outstanding, Comparator.reverseOrder()));
 
-    private final Map<Load, Map<LibrarySetup, Comparison>> comparisons = new LinkedHashMap<>();
+    private final Map<Load, Map<LibrarySetup, PairedSlices>> comparisons = new LinkedHashMap<>();
     private final Map<LibrarySetup, Map<String, Double>> counts = new LinkedHashMap<>();
     private final List<String> failures = new ArrayList<>();
 
@@ -58,15 +58,15 @@ final class LibraryComparisonReport {
         return !failures.isEmpty();
     }
 
-    void addSubject(Load load, List<Slice> slices) {
+    void addSubject(Load load, List<LoadSlice> slices) {
         ofSubject.computeIfAbsent(load, absent -> new ArrayList<>()).addAll(slices);
     }
 
     /** Adds a round in which the subject and another library took turns. */
-    void add(Load load, LibrarySetup other, List<Slice> ours, List<Slice> theirs) {
+    void add(Load load, LibrarySetup other, List<LoadSlice> ours, List<LoadSlice> theirs) {
         comparisons
                 .computeIfAbsent(load, absent -> new LinkedHashMap<>())
-                .computeIfAbsent(other, absent -> new Comparison())
+                .computeIfAbsent(other, absent -> new PairedSlices())
                 .add(ours, theirs);
     }
 
@@ -76,7 +76,7 @@ final class LibraryComparisonReport {
     }
 
     /** Returns the subject's comparison with each other library under a load. */
-    Map<LibrarySetup, Comparison> comparisons(Load load) {
+    Map<LibrarySetup, PairedSlices> comparisons(Load load) {
         return comparisons.getOrDefault(load, Map.of());
     }
 
@@ -92,15 +92,15 @@ final class LibraryComparisonReport {
                 "rate of " + subject + ", relative",
                 "its CPU time, relative");
         ofSubject.forEach((load, slices) -> {
-            table.row(row(load, subject, Slice.join(slices), "", ""));
+            table.row(row(load, subject, LoadSlice.join(slices), "", ""));
             comparisons(load).forEach((other, compared) -> {
                 boolean isDurable = other.library() != BenchmarkedRaftLibrary.MICRORAFT_MEMORY;
                 table.row(row(
                         load,
                         other,
                         compared.baseline(),
-                        isDurable ? compared.ratio(Slice::rate).toString() : "not comparable",
-                        isDurable ? compared.ratio(Slice::cpuMicros).toString() : ""));
+                        isDurable ? compared.ratio(LoadSlice::rate).toString() : "not comparable",
+                        isDurable ? compared.ratio(LoadSlice::cpuMicros).toString() : ""));
             });
         });
         StringBuilder text = new StringBuilder(table.markdown()).append(countsMarkdown());
@@ -108,7 +108,7 @@ final class LibraryComparisonReport {
         return text.toString();
     }
 
-    private static String[] row(Load load, LibrarySetup setup, Slice figures, String rate, String cpu) {
+    private static String[] row(Load load, LibrarySetup setup, LoadSlice figures, String rate, String cpu) {
         return new String[] {
             load.toString(),
             setup.toString(),
@@ -140,12 +140,12 @@ final class LibraryComparisonReport {
     BarChart plot(String title) {
         BarChart chart = new BarChart(title + ": rate relative to " + subject);
         for (Load load : ofSubject.keySet()) {
-            chart.add(load.toString(), subject.toString(), Ratio.ONE, true);
+            chart.add(load.toString(), subject.toString(), MedianRatio.ONE, true);
             comparisons(load)
                     .forEach((other, compared) -> chart.add(
                             load.toString(),
                             other.toString(),
-                            compared.ratio(Slice::rate).inverse(),
+                            compared.ratio(LoadSlice::rate).inverse(),
                             false));
         }
         return chart;

@@ -8,8 +8,8 @@ import static dev.huck.bench.peers.BenchmarkedRaftLibrary.MICRORAFT_SQLITE;
 import static dev.huck.bench.peers.BenchmarkedRaftLibrary.RATIS;
 import static dev.huck.bench.peers.BenchmarkedRaftLibrary.SOFAJRAFT;
 
-import dev.huck.bench.compare.Ratio;
-import dev.huck.bench.compare.Slice;
+import dev.huck.bench.compare.MedianRatio;
+import dev.huck.bench.compare.LoadSlice;
 import dev.huck.bench.peers.LibraryComparison.Group;
 import dev.huck.bench.peers.LibraryComparisonReport.Load;
 import dev.huck.bench.report.ReportSection;
@@ -92,8 +92,8 @@ record LibrarySections(Path folder, MeasurementPlan plan) {
         for (Goal goal : GOALS) {
             report.comparisons(goal.load).entrySet().stream()
                     .filter(other -> other.getKey().library() == goal.peer)
-                    .map(other -> other.getValue().ratio(Slice::rate))
-                    .min(Comparator.comparingDouble(Ratio::median))
+                    .map(other -> other.getValue().ratio(LoadSlice::rate))
+                    .min(Comparator.comparingDouble(MedianRatio::median))
                     .ifPresent(ratio ->
                             targets.add(new Target(goal.load + ", against " + goal.peer, ratio, goal.ratio, false)));
         }

@@ -3,9 +3,9 @@ package dev.huck.bench.peers;
 import com.google.gson.Gson;
 import dev.huck.bench.baseline.ScratchFolder;
 import dev.huck.bench.cluster.BenchmarkHost;
-import dev.huck.bench.compare.Candidate;
-import dev.huck.bench.compare.Pausable;
-import dev.huck.bench.compare.Slice;
+import dev.huck.bench.compare.BenchmarkSubject;
+import dev.huck.bench.compare.PausableServers;
+import dev.huck.bench.compare.LoadSlice;
 import dev.huck.harness.Await;
 import dev.huck.harness.ChildProcesses;
 import java.io.IOException;
@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Three nodes of one Raft library, each in its own process. */
-final class RaftLibraryCluster implements Pausable, AutoCloseable {
+final class RaftLibraryCluster implements PausableServers, AutoCloseable {
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
 
     private final LibrarySetup setup;
@@ -90,11 +90,11 @@ final class RaftLibraryCluster implements Pausable, AutoCloseable {
     }
 
     /** Returns the load in which the leader keeps the given number of commands in flight. */
-    Candidate candidate(int outstanding) {
-        return new Candidate(this, seconds -> load(outstanding, seconds));
+    BenchmarkSubject candidate(int outstanding) {
+        return new BenchmarkSubject(this, seconds -> load(outstanding, seconds));
     }
 
-    private Slice load(int outstanding, double seconds) throws IOException {
+    private LoadSlice load(int outstanding, double seconds) throws IOException {
         Duration before = cpuTime();
         String answer = leader.ask(PeerProcessMain.LOAD + " " + outstanding + " " + Math.round(seconds * 1000));
         Duration used = cpuTime().minus(before);
@@ -103,7 +103,7 @@ final class RaftLibraryCluster implements Pausable, AutoCloseable {
             throw new IOException("a command of " + setup + " has failed: " + served.failure());
         }
         commands += served.commands();
-        return new Slice(
+        return new LoadSlice(
                 served.seconds(),
                 served.perSecond(),
                 used.toNanos() / 1e3 / served.commands(),

@@ -3,8 +3,8 @@ package dev.huck.bench.peers;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.bench.compare.Ratio;
-import dev.huck.bench.compare.Slice;
+import dev.huck.bench.compare.MedianRatio;
+import dev.huck.bench.compare.LoadSlice;
 import dev.huck.bench.peers.LibraryComparisonReport.Load;
 import dev.huck.bench.report.ReportSection.Target;
 import java.util.List;
@@ -48,13 +48,13 @@ class LibraryComparisonReportTest {
                         Load.warm(1), new LibrarySetup(BenchmarkedRaftLibrary.AERON, Map.of("idle", idle)), 100, rate));
 
         assertEquals(
-                List.of(new Target("1 in flight, against aeron", new Ratio(0.5, 0, 0), 1.2, false)),
+                List.of(new Target("1 in flight, against aeron", new MedianRatio(0.5, 0, 0), 1.2, false)),
                 LibrarySections.targets(report));
     }
 
     private void measured(Load load, LibrarySetup other, double ourRate, double theirRate) {
-        List<Slice> ours = List.of(new Slice(1, ourRate, 3, 1, 2));
+        List<LoadSlice> ours = List.of(new LoadSlice(1, ourRate, 3, 1, 2));
         report.addSubject(load, ours);
-        report.add(load, other, ours, List.of(new Slice(1, theirRate, 3, 1, 2)));
+        report.add(load, other, ours, List.of(new LoadSlice(1, theirRate, 3, 1, 2)));
     }
 }

@@ -7,7 +7,7 @@ import dev.huck.bench.cluster.NodeLauncher;
 import dev.huck.bench.cluster.RedisBaselineServer;
 import dev.huck.bench.cluster.ReplicatedRedisServers;
 import dev.huck.bench.cluster.ServerUnderTest;
-import dev.huck.bench.compare.Alternation;
+import dev.huck.bench.compare.AlternatingRunner;
 import dev.huck.bench.load.ResourceMonitor;
 import dev.huck.bench.load.ResourceUsage;
 import dev.huck.harness.ChildProcesses;
@@ -94,8 +94,8 @@ public final class BenchmarkScenarioContext {
     private BenchmarkedHuckCluster pausableCluster(NodeLauncher program, int size, String... options)
             throws IOException {
         List<String> all = new ArrayList<>(List.of(options));
-        all.addAll(List.of("--election-timeout-min", Alternation.MAX_PAUSE_SECONDS + "s"));
-        all.addAll(List.of("--election-timeout-max", (Alternation.MAX_PAUSE_SECONDS + 1) + "s"));
+        all.addAll(List.of("--election-timeout-min", AlternatingRunner.MAX_PAUSE_SECONDS + "s"));
+        all.addAll(List.of("--election-timeout-max", (AlternatingRunner.MAX_PAUSE_SECONDS + 1) + "s"));
         return new BenchmarkedHuckCluster(children, program, nextServerFolder(), size, all);
     }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A cluster is paused as soon as its load ends. The work that it owes then, such as a follower's backlog or a
  * compilation, is done under the load of its next slice, as it would be without pauses.
  */
-public final class Alternation {
+public final class AlternatingRunner {
     /** The measured time of a slice. */
     public static final double SLICE_SECONDS = 0.25;
 
@@ -32,25 +32,25 @@ public final class Alternation {
     private static final double WARM_UP_SLICE_SECONDS = 1;
 
     private final LongSupplier nanoTime;
-    private @Nullable Pausable running;
+    private @Nullable PausableServers running;
 
     /** Starts servers. */
     @FunctionalInterface
-    public interface Starter<T extends Pausable> {
+    public interface Starter<T extends PausableServers> {
         T start() throws IOException;
     }
 
     /** Creates an alternation without servers. */
-    public Alternation() {
+    public AlternatingRunner() {
         this(System::nanoTime);
     }
 
-    Alternation(LongSupplier nanoTime) {
+    AlternatingRunner(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
     }
 
     /** Starts servers, which have the turn from then on. The caller must kill them in the end. */
-    public <T extends Pausable> T start(Starter<T> starter) throws IOException {
+    public <T extends PausableServers> T start(Starter<T> starter) throws IOException {
         pauseRunning();
         T started = starter.start();
         running = started;
@@ -59,7 +59,7 @@ public final class Alternation {
 
     /** Lets only these servers run. */
     @SuppressWarnings("ReferenceEquality")
-    public void switchTo(Pausable servers) throws IOException {
+    public void switchTo(PausableServers servers) throws IOException {
         if (running != servers) {
             pauseRunning();
             running = servers;
@@ -75,7 +75,7 @@ public final class Alternation {
     }
 
     /** Runs the loads in turn, until each has run for this long. */
-    public void warmUp(List<Candidate> candidates, double seconds) throws IOException {
+    public void warmUp(List<BenchmarkSubject> candidates, double seconds) throws IOException {
         double[] spent = new double[candidates.size()];
         for (boolean hasRun = true; hasRun; ) {
             hasRun = false;
@@ -98,8 +98,8 @@ public final class Alternation {
      *
      * @return for each candidate, its two slices of each cycle, joined
      */
-    public List<List<Slice>> measure(List<Candidate> candidates, double seconds) throws IOException {
-        List<List<Slice>> results = new ArrayList<>();
+    public List<List<LoadSlice>> measure(List<BenchmarkSubject> candidates, double seconds) throws IOException {
+        List<List<LoadSlice>> results = new ArrayList<>();
         List<Integer> order = new ArrayList<>();
         for (int i = 0; i < candidates.size(); i++) {
             results.add(new ArrayList<>());
@@ -107,24 +107,24 @@ public final class Alternation {
         }
         long cycles = Math.max(1, Math.round(seconds / (2 * SLICE_SECONDS)));
         for (int cycle = 0; cycle < cycles; cycle++) {
-            List<Slice> first = new ArrayList<>();
+            List<LoadSlice> first = new ArrayList<>();
             for (int next : order) {
                 first.add(runSlice(candidates.get(next)));
             }
             for (int i = order.size() - 1; i >= 0; i--) {
                 int next = order.get(i);
-                results.get(next).add(Slice.join(List.of(first.get(i), runSlice(candidates.get(next)))));
+                results.get(next).add(LoadSlice.join(List.of(first.get(i), runSlice(candidates.get(next)))));
             }
             Collections.rotate(order, -1);
         }
-        for (Candidate candidate : candidates) {
+        for (BenchmarkSubject candidate : candidates) {
             switchTo(candidate.servers());
             candidate.servers().verify();
         }
         return results;
     }
 
-    private Slice runSlice(Candidate candidate) throws IOException {
+    private LoadSlice runSlice(BenchmarkSubject candidate) throws IOException {
         switchTo(candidate.servers());
         return candidate.load().run(SLICE_SECONDS);
     }

@@ -10,9 +10,9 @@ import java.util.Locale;
  * @param low the interval's lower end; 0 if there were too few measurements for an interval
  * @param high the interval's upper end; 0 if there were too few measurements for an interval
  */
-public record Ratio(double median, double low, double high) {
+public record MedianRatio(double median, double low, double high) {
     /** The ratio of a baseline to itself. */
-    public static final Ratio ONE = new Ratio(1, 0, 0);
+    public static final MedianRatio ONE = new MedianRatio(1, 0, 0);
 
     /** The probability with which the true ratio lies beyond one end of the interval. */
     private static final double TAIL = 0.025;
@@ -25,13 +25,13 @@ public record Ratio(double median, double low, double high) {
      * assumes no distribution and needs six samples. With several rounds it also contains Student's interval for the
      * logarithms of the rounds' medians, because the samples of one round do not show how two starts of a JVM differ.
      */
-    public static Ratio estimate(List<double[]> rounds) {
+    public static MedianRatio estimate(List<double[]> rounds) {
         double[] samples =
                 rounds.stream().flatMapToDouble(Arrays::stream).sorted().toArray();
         double median = median(samples);
         int rank = signTestRank(samples.length);
         if (rank == 0 && rounds.size() == 1) {
-            return new Ratio(median, 0, 0);
+            return new MedianRatio(median, 0, 0);
         }
         double low = rank == 0 ? median : samples[rank - 1];
         double high = rank == 0 ? median : samples[samples.length - rank];
@@ -47,7 +47,7 @@ public record Ratio(double median, double low, double high) {
             low = Math.min(low, Math.exp(mean - margin));
             high = Math.max(high, Math.exp(mean + margin));
         }
-        return new Ratio(median, low, high);
+        return new MedianRatio(median, low, high);
     }
 
     /** Returns the highest rank, counted from 1, whose sample is rarely enough above the true median; 0 if none is. */
@@ -78,8 +78,8 @@ public record Ratio(double median, double low, double high) {
     }
 
     /** Returns the ratio of the baseline to the subject. */
-    public Ratio inverse() {
-        return hasInterval() ? new Ratio(1 / median, 1 / high, 1 / low) : new Ratio(1 / median, 0, 0);
+    public MedianRatio inverse() {
+        return hasInterval() ? new MedianRatio(1 / median, 1 / high, 1 / low) : new MedianRatio(1 / median, 0, 0);
     }
 
     /** Says whether the median is between two goals, and whether the interval leaves that in doubt. */

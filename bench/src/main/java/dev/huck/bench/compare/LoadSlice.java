@@ -10,22 +10,22 @@ import java.util.List;
  * @param p50Micros the median latency
  * @param p99Micros the 99th percentile of the latency
  */
-public record Slice(double seconds, double rate, double cpuMicros, double p50Micros, double p99Micros) {
+public record LoadSlice(double seconds, double rate, double cpuMicros, double p50Micros, double p99Micros) {
     /** Joins slices. The rate and the CPU time are those of all operations, and the latencies are the slices' medians. */
-    public static Slice join(List<Slice> slices) {
+    public static LoadSlice join(List<LoadSlice> slices) {
         double seconds = 0;
         double operations = 0;
         double cpuMicros = 0;
-        for (Slice slice : slices) {
+        for (LoadSlice slice : slices) {
             seconds += slice.seconds;
             operations += slice.rate * slice.seconds;
             cpuMicros += slice.cpuMicros * slice.rate * slice.seconds;
         }
-        return new Slice(
+        return new LoadSlice(
                 seconds,
                 operations / seconds,
                 cpuMicros / operations,
-                Ratio.median(slices.stream().mapToDouble(Slice::p50Micros).toArray()),
-                Ratio.median(slices.stream().mapToDouble(Slice::p99Micros).toArray()));
+                MedianRatio.median(slices.stream().mapToDouble(LoadSlice::p50Micros).toArray()),
+                MedianRatio.median(slices.stream().mapToDouble(LoadSlice::p99Micros).toArray()));
     }
 }

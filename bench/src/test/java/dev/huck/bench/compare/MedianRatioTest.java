@@ -6,29 +6,29 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class RatioTest {
+class MedianRatioTest {
     @Test
     void intervalOfOneRoundHasTheRanksOfTheSignTest() {
-        assertEquals(new Ratio(3.5, 1, 6), Ratio.estimate(List.of(oneTo(6))));
-        assertEquals(new Ratio(6.5, 3, 10), Ratio.estimate(List.of(oneTo(12))));
-        assertEquals(new Ratio(50.5, 40, 61), Ratio.estimate(List.of(oneTo(100))));
+        assertEquals(new MedianRatio(3.5, 1, 6), MedianRatio.estimate(List.of(oneTo(6))));
+        assertEquals(new MedianRatio(6.5, 3, 10), MedianRatio.estimate(List.of(oneTo(12))));
+        assertEquals(new MedianRatio(50.5, 40, 61), MedianRatio.estimate(List.of(oneTo(100))));
     }
 
     @Test
     void fiveSamplesGiveNoInterval() {
-        assertEquals("3.00", Ratio.estimate(List.of(oneTo(5))).toString());
+        assertEquals("3.00", MedianRatio.estimate(List.of(oneTo(5))).toString());
     }
 
     @Test
     void intervalCoversTheDifferenceBetweenRounds() {
-        Ratio ratio = Ratio.estimate(List.of(constant(1.02), constant(1.10), constant(1.20)));
+        MedianRatio ratio = MedianRatio.estimate(List.of(constant(1.02), constant(1.10), constant(1.20)));
 
         assertEquals("1.10 (0.90 to 1.35: no difference seen)", ratio.toString());
     }
 
     @Test
     void verdictSaysWhenTheIntervalIncludesTheGoal() {
-        Ratio ratio = new Ratio(1.3, 1.2, 1.4);
+        MedianRatio ratio = new MedianRatio(1.3, 1.2, 1.4);
 
         assertEquals("reached", ratio.verdict(1.1, Double.POSITIVE_INFINITY));
         assertEquals("missed, but the interval includes the goal", ratio.verdict(1.35, Double.POSITIVE_INFINITY));

@@ -12,16 +12,16 @@ import java.util.function.DoubleSupplier;
 import org.junit.jupiter.api.Test;
 
 /** Runs the schedule and the statistics on a simulated host, whose speed drifts by a factor of two within a minute. */
-class AlternationTest {
+class AlternatingRunnerTest {
     private static final int TRIALS = 400;
 
     private final SplittableRandom random = new SplittableRandom(1);
     private final List<FakeCluster> started = new ArrayList<>();
     private final StringBuilder order = new StringBuilder();
     private double now;
-    private final Alternation turns = new Alternation(() -> (long) (now * 1e9));
+    private final AlternatingRunner turns = new AlternatingRunner(() -> (long) (now * 1e9));
 
-    private final class FakeCluster implements Pausable {
+    private final class FakeCluster implements PausableServers {
         private final String name;
         private final DoubleSupplier speed;
         private boolean isRunning = true;
@@ -35,16 +35,16 @@ class AlternationTest {
             started.add(this);
         }
 
-        Candidate candidate() {
-            return new Candidate(this, seconds -> {
+        BenchmarkSubject candidate() {
+            return new BenchmarkSubject(this, seconds -> {
                 assertEquals(
                         List.of(this),
                         started.stream().filter(cluster -> cluster.isRunning).toList());
                 order.append(name);
-                now += Alternation.LEAD_IN_SECONDS + seconds;
-                secondsUnderLoad += Alternation.LEAD_IN_SECONDS + seconds;
+                now += AlternatingRunner.LEAD_IN_SECONDS + seconds;
+                secondsUnderLoad += AlternatingRunner.LEAD_IN_SECONDS + seconds;
                 double host = (3 + Math.sin(now / 10)) * Math.exp(random.nextGaussian(0, 0.03));
-                return new Slice(seconds, host * speed.getAsDouble(), 1, 1, 1);
+                return new LoadSlice(seconds, host * speed.getAsDouble(), 1, 1, 1);
             });
         }
 
@@ -69,7 +69,7 @@ class AlternationTest {
     @Test
     void differenceOfFivePercentIsFound() throws IOException {
         int found = 0;
-        for (Ratio ratio : trials(() -> 1.05)) {
+        for (MedianRatio ratio : trials(() -> 1.05)) {
             assertEquals(1.05, ratio.median(), 0.03);
             found += ratio.low() > 1 ? 1 : 0;
         }
@@ -87,7 +87,7 @@ class AlternationTest {
     @Test
     void stallInEverySixthSliceLowersTheRatio() throws IOException {
         int[] slices = new int[1];
-        Ratio ratio = trials(() -> ++slices[0] % 6 == 0 ? 0.4 : 1).get(0);
+        MedianRatio ratio = trials(() -> ++slices[0] % 6 == 0 ? 0.4 : 1).get(0);
 
         assertEquals(0.9, ratio.median(), 0.03);
     }
@@ -129,14 +129,14 @@ class AlternationTest {
     }
 
     /** Compares a cluster of this speed with one of speed 1, again and again. */
-    private List<Ratio> trials(DoubleSupplier speed) throws IOException {
-        List<Candidate> both = List.of(
+    private List<MedianRatio> trials(DoubleSupplier speed) throws IOException {
+        List<BenchmarkSubject> both = List.of(
                 turns.start(() -> new FakeCluster("a", speed)).candidate(),
                 start("b").candidate());
-        List<Ratio> ratios = new ArrayList<>();
+        List<MedianRatio> ratios = new ArrayList<>();
         for (int i = 0; i < TRIALS; i++) {
-            List<List<Slice>> slices = turns.measure(both, 18);
-            ratios.add(new Comparison().add(slices.get(0), slices.get(1)).ratio(Slice::rate));
+            List<List<LoadSlice>> slices = turns.measure(both, 18);
+            ratios.add(new PairedSlices().add(slices.get(0), slices.get(1)).ratio(LoadSlice::rate));
         }
         return ratios;
     }

@@ -3,7 +3,7 @@ package dev.huck.bench.compare;
 import java.io.IOException;
 
 /** The processes of a server or a cluster, which are paused while others have their turn. */
-public interface Pausable {
+public interface PausableServers {
     /** Stops all threads with SIGSTOP. A paused process can still be killed. Does nothing to a process that has ended. */
     void pause() throws IOException;
 
