@@ -23,7 +23,11 @@ public final class ReplicatedRedisServers implements ServerUnderTest, PausableSe
             for (int i = 0; i <= REPLICAS; i++) {
                 servers.add(new RedisBaselineServer(children, folder.resolve("" + i), "always"));
                 OneShotClient.call(
-                        servers.get(i).address(), "CONFIG", "SET", "repl-timeout", "" + AlternatingRunner.MAX_PAUSE_SECONDS);
+                        servers.get(i).address(),
+                        "CONFIG",
+                        "SET",
+                        "repl-timeout",
+                        "" + AlternatingRunner.MAX_PAUSE_SECONDS);
             }
             OneShotClient.call(address(), "CONFIG", "SET", "repl-diskless-sync-delay", "0");
             String[] master = address().split(":", -1);

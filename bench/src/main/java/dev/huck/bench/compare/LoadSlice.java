@@ -25,7 +25,9 @@ public record LoadSlice(double seconds, double rate, double cpuMicros, double p5
                 seconds,
                 operations / seconds,
                 cpuMicros / operations,
-                MedianRatio.median(slices.stream().mapToDouble(LoadSlice::p50Micros).toArray()),
-                MedianRatio.median(slices.stream().mapToDouble(LoadSlice::p99Micros).toArray()));
+                MedianRatio.median(
+                        slices.stream().mapToDouble(LoadSlice::p50Micros).toArray()),
+                MedianRatio.median(
+                        slices.stream().mapToDouble(LoadSlice::p99Micros).toArray()));
     }
 }

@@ -24,7 +24,8 @@ public final class PairedSlices {
         for (int i = 0; i < count; i++) {
             int from = i * subject.size() / count;
             int to = (i + 1) * subject.size() / count;
-            blocks.add(new Block(LoadSlice.join(subject.subList(from, to)), LoadSlice.join(baseline.subList(from, to))));
+            blocks.add(
+                    new Block(LoadSlice.join(subject.subList(from, to)), LoadSlice.join(baseline.subList(from, to))));
         }
         rounds.add(blocks);
         return this;

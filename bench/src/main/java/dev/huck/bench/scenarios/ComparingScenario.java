@@ -8,7 +8,8 @@ import java.util.function.Consumer;
 /** A scenario in which servers take turns. Each round of the plan starts new servers. */
 interface ComparingScenario extends BenchmarkScenario {
     /** Starts servers through the alternation, compares them, and closes them. */
-    void runRound(BenchmarkScenarioContext context, AlternatingRunner turns, ScenarioComparisons results) throws IOException;
+    void runRound(BenchmarkScenarioContext context, AlternatingRunner turns, ScenarioComparisons results)
+            throws IOException;
 
     @Override
     default void run(BenchmarkScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {

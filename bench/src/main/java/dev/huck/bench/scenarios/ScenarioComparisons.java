@@ -2,8 +2,8 @@ package dev.huck.bench.scenarios;
 
 import dev.huck.bench.compare.AlternatingRunner;
 import dev.huck.bench.compare.BenchmarkSubject;
-import dev.huck.bench.compare.PairedSlices;
 import dev.huck.bench.compare.LoadSlice;
+import dev.huck.bench.compare.PairedSlices;
 import dev.huck.bench.scenarios.support.MeasurementPlan;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -44,7 +44,8 @@ final class ScenarioComparisons {
     }
 
     /** Lets a load and its baseline take turns, and returns the load's figures. */
-    LoadSlice compare(AlternatingRunner turns, Subject subject, BenchmarkSubject ours, BenchmarkSubject baseline) throws IOException {
+    LoadSlice compare(AlternatingRunner turns, Subject subject, BenchmarkSubject ours, BenchmarkSubject baseline)
+            throws IOException {
         turns.warmUp(List.of(ours, baseline), LOAD_WARM_UP_SECONDS);
         List<List<LoadSlice>> slices = turns.measure(List.of(ours, baseline), plan.seconds());
         add(subject, slices.get(0), slices.get(1));

@@ -1,8 +1,8 @@
 package dev.huck.bench.scenarios;
 
-import dev.huck.bench.compare.PairedSlices;
-import dev.huck.bench.compare.MedianRatio;
 import dev.huck.bench.compare.LoadSlice;
+import dev.huck.bench.compare.MedianRatio;
+import dev.huck.bench.compare.PairedSlices;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,11 @@ record ScenarioResult(
 
     /** Creates a result without a goal from one figure of a comparison. */
     static ScenarioResult of(
-            String description, PairedSlices compared, ToDoubleFunction<LoadSlice> figure, String unit, String baselineName) {
+            String description,
+            PairedSlices compared,
+            ToDoubleFunction<LoadSlice> figure,
+            String unit,
+            String baselineName) {
         return of(description, figure.applyAsDouble(compared.subject()), unit)
                 .withBaseline(baselineName, figure.applyAsDouble(compared.baseline()), compared.ratio(figure));
     }

@@ -67,7 +67,11 @@ class PerformanceReportTest {
                 part,
                 Map.of("Java", java),
                 new ReportSection(
-                        part, "text\n", Map.of(), List.of(new Target(part, new MedianRatio(ratio, 0, 0), 2, false)), false));
+                        part,
+                        "text\n",
+                        Map.of(),
+                        List.of(new Target(part, new MedianRatio(ratio, 0, 0), 2, false)),
+                        false));
         return Files.readString(report.file());
     }
 }

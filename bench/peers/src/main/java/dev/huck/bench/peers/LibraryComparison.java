@@ -3,8 +3,8 @@ package dev.huck.bench.peers;
 import dev.huck.bench.cluster.BenchmarkHost;
 import dev.huck.bench.compare.AlternatingRunner;
 import dev.huck.bench.compare.BenchmarkSubject;
-import dev.huck.bench.compare.PairedSlices;
 import dev.huck.bench.compare.LoadSlice;
+import dev.huck.bench.compare.PairedSlices;
 import dev.huck.bench.peers.LibraryComparisonReport.Load;
 import dev.huck.bench.report.ReportTable;
 import java.io.File;
@@ -79,7 +79,11 @@ record LibraryComparison(Path folder, List<Integer> outstanding, LibrarySetup su
     }
 
     private void measure(
-            AlternatingRunner turns, RaftLibraryCluster own, Group group, boolean isFirst, LibraryComparisonReport report)
+            AlternatingRunner turns,
+            RaftLibraryCluster own,
+            Group group,
+            boolean isFirst,
+            LibraryComparisonReport report)
             throws IOException {
         List<RaftLibraryCluster> others = new ArrayList<>();
         try {
@@ -115,7 +119,11 @@ record LibraryComparison(Path folder, List<Integer> outstanding, LibrarySetup su
 
     /** Measures a load on clusters, of which the first is the subject's. */
     private static void measure(
-            AlternatingRunner turns, List<RaftLibraryCluster> all, Load load, double seconds, LibraryComparisonReport report)
+            AlternatingRunner turns,
+            List<RaftLibraryCluster> all,
+            Load load,
+            double seconds,
+            LibraryComparisonReport report)
             throws IOException {
         List<List<LoadSlice>> slices = turns.measure(candidates(all, load.outstanding()), seconds);
         report.addSubject(load, slices.get(0));

@@ -1,8 +1,8 @@
 package dev.huck.bench.peers;
 
-import dev.huck.bench.compare.PairedSlices;
-import dev.huck.bench.compare.MedianRatio;
 import dev.huck.bench.compare.LoadSlice;
+import dev.huck.bench.compare.MedianRatio;
+import dev.huck.bench.compare.PairedSlices;
 import dev.huck.bench.report.BarChart;
 import dev.huck.bench.report.ReportTable;
 import java.util.ArrayList;

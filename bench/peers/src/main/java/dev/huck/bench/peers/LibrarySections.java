@@ -8,8 +8,8 @@ import static dev.huck.bench.peers.BenchmarkedRaftLibrary.MICRORAFT_SQLITE;
 import static dev.huck.bench.peers.BenchmarkedRaftLibrary.RATIS;
 import static dev.huck.bench.peers.BenchmarkedRaftLibrary.SOFAJRAFT;
 
-import dev.huck.bench.compare.MedianRatio;
 import dev.huck.bench.compare.LoadSlice;
+import dev.huck.bench.compare.MedianRatio;
 import dev.huck.bench.peers.LibraryComparison.Group;
 import dev.huck.bench.peers.LibraryComparisonReport.Load;
 import dev.huck.bench.report.ReportSection;

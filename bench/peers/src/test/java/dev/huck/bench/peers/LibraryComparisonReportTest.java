@@ -3,8 +3,8 @@ package dev.huck.bench.peers;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.bench.compare.MedianRatio;
 import dev.huck.bench.compare.LoadSlice;
+import dev.huck.bench.compare.MedianRatio;
 import dev.huck.bench.peers.LibraryComparisonReport.Load;
 import dev.huck.bench.report.ReportSection.Target;
 import java.util.List;
