@@ -1,7 +1,5 @@
 package dev.huck.raft.api;
 
-import dev.huck.raft.api.spi.Providers;
-import dev.huck.raft.api.spi.ServiceProxyFactory;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
@@ -101,11 +99,29 @@ public interface Client extends AutoCloseable {
      * @return the proxy, which works until this client is closed
      */
     default <T> T as(Class<T> service, Duration timeout) {
-        return Providers.all(ServiceProxyFactory.class).stream()
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException("a proxy for " + service.getName()
-                        + " needs the artifact dev.huck:raft-json: add it to the class path or module path"))
-                .create(service, this, timeout);
+        return ServiceProxyFactories.find("a proxy for " + service.getName()).create(service, this, timeout);
+    }
+
+    /**
+     * Returns the feed of the events that a typed service {@linkplain Emits emits}. Needs the artifact {@code dev.huck:raft-json}.
+     *
+     * @param type the type that the service declares
+     * @param <E> that type
+     * @return the feed of this client's group, which works until this client is closed
+     * @throws IllegalArgumentException if no event can have that type
+     */
+    default <E> Feed<E> feed(Class<E> type) {
+        return new Feed<>(
+                this, ServiceProxyFactories.find("a feed of " + type.getName()).eventDecoder(type));
+    }
+
+    /**
+     * Returns the feed of the bytes that writes {@linkplain WriteContext#emit emit}.
+     *
+     * @return the feed of this client's group, which works until this client is closed
+     */
+    default Feed<byte[]> feed() {
+        return new Feed<>(this, bytes -> bytes);
     }
 
     /**

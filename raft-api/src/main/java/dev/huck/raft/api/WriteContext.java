@@ -164,6 +164,20 @@ public interface WriteContext extends ReadContext {
     }
 
     /**
+     * Adds an event to the group's {@link Feed}. Unlike a {@linkplain #publish(byte[], byte[]) message}, an event has a position
+     * and is retained, so a consumer that is not connected reads it later.
+     *
+     * <p>Emitting changes the replicated state: the event must be the same on every node, and it stays if the write throws an
+     * exception afterwards. An existing write may begin to emit only with a new {@linkplain #version version}.
+     *
+     * @param event the event; the array is not retained
+     * @return the event's position, which is the same on every node
+     */
+    default long emit(byte[] event) {
+        throw new IllegalStateException(getClass().getName() + " has no feed: pass emit on to the node's context");
+    }
+
+    /**
      * Sends a message to the clients that subscribe to a channel, on every node and in log order. A client that is not
      * connected misses the message.
      *

@@ -40,6 +40,12 @@ public final class ReservedErrors {
         return error.startsWith("NOTFOUND the group '") && error.endsWith("' has been dropped; nothing was done");
     }
 
+    /** Whether the client will refuse every retry too. That includes the client of a leader task whose term has ended. */
+    public static boolean isClientClosed(String error) {
+        return (error.startsWith("CLUSTERDOWN the client ") && error.contains(" is closed"))
+                || error.startsWith("CLUSTERDOWN this node no longer leads ");
+    }
+
     /** Returns a state machine's error in a form that can't be taken for one of Huck's. */
     public static String escape(String error) {
         return isReserved(error) ? ESCAPE + error : error;
