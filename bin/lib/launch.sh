@@ -16,6 +16,12 @@ hide_secrets() {
       -peer-secret-before | --peer-secret-before)
         name=--peer-secret-before variable=HUCK_ARGUMENT_PEER_SECRET_BEFORE
         ;;
+      -tls-keystore-password | --tls-keystore-password)
+        name=--tls-keystore-password variable=HUCK_ARGUMENT_TLS_KEYSTORE_PASSWORD
+        ;;
+      -tls-truststore-password | --tls-truststore-password)
+        name=--tls-truststore-password variable=HUCK_ARGUMENT_TLS_TRUSTSTORE_PASSWORD
+        ;;
       *)
         kept+=("$1")
         shift

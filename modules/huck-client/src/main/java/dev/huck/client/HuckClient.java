@@ -10,20 +10,31 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.internal.DeadlockCheckedFuture;
+import dev.huck.raft.api.internal.KeyStoreFile;
+import dev.huck.raft.api.internal.SslContexts;
 import dev.huck.raft.api.internal.Timeouts;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.SslOptions;
 import io.lettuce.core.resource.ClientResources;
 import io.netty.util.concurrent.EventExecutor;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore.PrivateKeyEntry;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client for a cluster of Huck nodes. It finds the leader, follows leader changes, and retries the commands that are
@@ -78,13 +89,17 @@ public final class HuckClient implements Client {
 
     private HuckClient(Builder builder) {
         timeout = builder.timeout;
+        Supplier<SSLContext> tls = builder.context();
+        List<RedisURI> seeds = builder.seeds.stream()
+                .map(seed -> tls == null ? seed : RedisURI.builder(seed).withSsl(true).build())
+                .toList();
         ClientResources resources = ClientResources.builder()
-                .nettyCustomizer(HalfCloseHandler.INSTALLER)
+                .nettyCustomizer(tls == null ? HalfCloseHandler.INSTALLER : new SslContextInstaller(tls, HalfCloseHandler.INSTALLER))
                 .build();
         lettuce = RedisClient.create(resources);
-        lettuce.setOptions(LettuceOptions.create(builder.seeds.get(0).getTimeout(), builder.ssl));
+        lettuce.setOptions(LettuceOptions.create(seeds.get(0).getTimeout(), Objects.requireNonNullElseGet(builder.ssl, SslOptions::create)));
         loop = resources.eventExecutorGroup().next();
-        nodes = new LeaderConnector(lettuce, builder.seeds, builder.group);
+        nodes = new LeaderConnector(lettuce, seeds, builder.group);
         blockingPool = new BlockingConnectionPool(loop, nodes);
         queue = new HuckClientCommandQueue(loop, nodes, blockingPool);
     }
@@ -318,7 +333,10 @@ public final class HuckClient implements Client {
     public static final class Builder {
         private final List<RedisURI> seeds = new ArrayList<>();
         private Duration timeout = Duration.ofSeconds(30);
-        private SslOptions ssl = SslOptions.create();
+        private @Nullable SslOptions ssl;
+        private @Nullable Supplier<SSLContext> sslContext;
+        private @Nullable PrivateKeyEntry key;
+        private List<X509Certificate> authorities = List.of();
         private String group = Groups.DEFAULT;
 
         private Builder() {}
@@ -388,6 +406,80 @@ public final class HuckClient implements Client {
         public Builder ssl(SslOptions options) {
             ssl = options;
             return this;
+        }
+
+        /**
+         * Connects to all nodes with TLS, whatever the seeds' scheme, and checks their host names.
+         *
+         * @param context decides which certificates are trusted, and which one the client presents
+         * @return this
+         */
+        public Builder sslContext(SSLContext context) {
+            Objects.requireNonNull(context, "context");
+            return sslContext(() -> context);
+        }
+
+        /**
+         * Like {@link #sslContext(SSLContext)}, with a context that can be replaced, to renew certificates.
+         *
+         * @param current is called on an I/O thread for each new connection, and must not block
+         * @return this
+         */
+        public Builder sslContext(Supplier<SSLContext> current) {
+            sslContext = Objects.requireNonNull(current, "current");
+            return this;
+        }
+
+        /**
+         * Connects to all nodes with TLS, and trusts only the authorities of a truststore, which is read now.
+         *
+         * @param file a store in PKCS #12 or JKS
+         * @param password null if the store needs none
+         * @return this
+         * @throws IllegalArgumentException if the store can't be used; the message says why
+         */
+        public Builder truststore(Path file, @Nullable String password) {
+            try {
+                authorities = KeyStoreFile.read(file, password).authorities();
+                return this;
+            } catch (IOException | GeneralSecurityException e) {
+                throw new IllegalArgumentException(e.getMessage(), e);
+            }
+        }
+
+        /**
+         * Connects to all nodes with TLS, and presents the certificate of a keystore, which is read now.
+         *
+         * @param file a store in PKCS #12 or JKS with exactly one private key
+         * @param password of the store and of its key; null if they have none
+         * @return this
+         * @throws IllegalArgumentException if the store can't be used; the message says why
+         */
+        public Builder keystore(Path file, @Nullable String password) {
+            try {
+                key = KeyStoreFile.read(file, password).key();
+                return this;
+            } catch (IOException | GeneralSecurityException e) {
+                throw new IllegalArgumentException(e.getMessage(), e);
+            }
+        }
+
+        /** Returns the context for all connections; null to leave TLS to Lettuce. */
+        private @Nullable Supplier<SSLContext> context() {
+            boolean hasStore = key != null || !authorities.isEmpty();
+            if (Collections.frequency(List.of(hasStore, ssl != null, sslContext != null), true) > 1) {
+                throw new IllegalArgumentException(
+                        "configure TLS in one way: with sslContext, with keystore and truststore, or with ssl");
+            }
+            if (!hasStore) {
+                return sslContext;
+            }
+            try {
+                SSLContext context = SslContexts.of(key, authorities);
+                return () -> context;
+            } catch (IOException | GeneralSecurityException e) {
+                throw new IllegalArgumentException(e.getMessage(), e);
+            }
         }
 
         /**

@@ -3,8 +3,10 @@ package dev.huck.server;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.internal.HostPort;
+import dev.huck.raft.api.internal.KeyStoreFile;
 import dev.huck.raft.api.internal.PathNames;
 import dev.huck.raft.api.internal.Pem;
+import dev.huck.raft.api.internal.TlsFiles;
 import dev.huck.raft.api.internal.TransportCheck;
 import dev.huck.raft.api.spi.Providers;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
+import java.security.cert.X509Certificate;
 
 /**
  * Implements the part of {@code --check-config} that checks the files, directories and addresses named by the settings.
@@ -43,7 +46,9 @@ final class ConfigChecker {
         mistakes.collect(files::checkAddress);
         mistakes.collect(() -> asUsageError(() -> TransportCheck.checkIfAny(options)));
         mistakes.collect(files::checkCertificate);
-        mistakes.collect(() -> files.checkPemFile(Setting.TLS_CA, Pem::certificates));
+        mistakes.collect(() -> files.checkTlsFile(Setting.TLS_CA, file -> Pem.read(file).certificates()));
+mistakes.collect(() -> files.checkTlsFile(Setting.TLS_KEYSTORE, files::checkKeystore));
+mistakes.collect(() -> files.checkTlsFile(Setting.TLS_TRUSTSTORE, file -> TlsFiles.read(options).authorities()));
         mistakes.throwIfAny();
     }
 
@@ -104,24 +109,30 @@ final class ConfigChecker {
     }
 
     private void checkCertificate() {
-        checkPemFile(Setting.TLS_CERT, certificate -> {
+        checkTlsFile(Setting.TLS_CERT, file -> {
+Pem certificate = Pem.read(file);
             certificate.certificates().get(0).checkValidity();
-            checkPemFile(Setting.TLS_KEY, key -> key.keyOf(certificate));
+            checkTlsFile(Setting.TLS_KEY, key -> Pem.read(key).keyOf(certificate));
         });
     }
 
-    private interface PemCheck {
-        void check(Pem file) throws GeneralSecurityException;
+    private void checkKeystore(Path file) throws IOException, GeneralSecurityException {
+        KeyStoreFile store = KeyStoreFile.read(file, options.tlsKeystorePassword().orElse(null));
+        ((X509Certificate) store.key().getCertificate()).checkValidity();
+    }
+
+    private interface FileCheck {
+        void check(Path file) throws IOException, GeneralSecurityException;
     }
 
     /** Checks a TLS file, if the setting names one, in the same way as the node does when it starts. */
-    private void checkPemFile(Setting setting, PemCheck look) {
+    private void checkTlsFile(Setting setting, FileCheck look) {
         SettingValue given = arguments.given(setting);
         if (given == null) {
             return;
         }
         try {
-            look.check(Pem.read(Path.of(given.value())));
+            look.check(Path.of(given.value()));
         } catch (CertificateExpiredException | CertificateNotYetValidException e) {
             throw given.invalid("its certificate is not valid now (" + e.getMessage() + ")");
         } catch (IOException | GeneralSecurityException e) {

@@ -310,7 +310,7 @@ final class RedisConfiguration {
      * @param isDirGiven whether the directory was set; otherwise Redis would use the current folder
      */
     void check(Options options, boolean isDirGiven) {
-        if (tlsPort != null && options.tlsCert().isEmpty()) {
+        if (tlsPort != null && !options.usesTls()) {
             throw tlsPort.invalid("'tls-cert-file' and 'tls-key-file' are needed as well");
         }
         if (tlsAuthority != null && !Exposure.requiresSecret(options)) {

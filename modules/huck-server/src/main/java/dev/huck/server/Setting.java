@@ -80,6 +80,12 @@ enum Setting {
             "file",
             "certificate authorities for the certificates of nodes and clients, in PEM (default:"
                     + " Java's trusted authorities)"),
+    TLS_KEYSTORE("file", "use TLS with the only key of this keystore (PKCS12 or JKS), instead of PEM files"),
+    TLS_KEYSTORE_PASSWORD("password", "password of the keystore; prefer its environment variable or its file"),
+    TLS_KEYSTORE_PASSWORD_FILE("file", "file that contains the password of the keystore"),
+    TLS_TRUSTSTORE("file", "certificate authorities in a truststore (PKCS12 or JKS), instead of --tls-ca"),
+    TLS_TRUSTSTORE_PASSWORD("password", "password of the truststore; prefer its environment variable or its file"),
+    TLS_TRUSTSTORE_PASSWORD_FILE("file", "file that contains the password of the truststore"),
     CHECK_INVARIANTS("", "check Raft's invariants at run time, and stop the node if one is violated"),
     LOGLEVEL("l", "level", "log level: quiet, warning, notice, verbose, debug (default: notice)"),
     INSECURE("", "allow listening on a non-loopback address without authentication"),

@@ -15,6 +15,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -320,7 +322,7 @@ public final class Options {
     /**
      * The node's TLS certificate and its chain of issuers, in PEM. The file is read again when it changes.
      *
-     * @return the file; empty if the node doesn't speak TLS
+     * @return the file; empty by default
      */
     public Optional<Path> tlsCert() {
         return Optional.ofNullable(values.tlsCert);
@@ -338,6 +340,53 @@ public final class Options {
      */
     public Optional<Path> tlsCa() {
         return Optional.ofNullable(values.tlsCa);
+    }
+
+    /**
+     * A keystore in PKCS #12 or JKS with exactly one private key and its certificate chain, instead of {@link #tlsCert}
+     * and {@link #tlsKey}. The file is read again when it changes.
+     *
+     * @return the file; empty by default
+     */
+    public Optional<Path> tlsKeystore() {
+        return Optional.ofNullable(values.tlsKeystore);
+    }
+
+    /** @return the password of {@link #tlsKeystore} and of its key; empty if they have none */
+    public Optional<String> tlsKeystorePassword() {
+        return Optional.ofNullable(values.tlsKeystorePassword);
+    }
+
+    /**
+     * A truststore in PKCS #12 or JKS, instead of {@link #tlsCa}. If it contains one of the JDK's default authorities,
+     * the node also needs {@link #peerSecret}. The file is read again when it changes.
+     *
+     * @return the file; empty by default
+     */
+    public Optional<Path> tlsTruststore() {
+        return Optional.ofNullable(values.tlsTruststore);
+    }
+
+    /** @return the password of {@link #tlsTruststore}; empty if it needs none */
+    public Optional<String> tlsTruststorePassword() {
+        return Optional.ofNullable(values.tlsTruststorePassword);
+    }
+
+    /**
+     * The application's own TLS context, instead of all TLS files. Its key manager has the node's certificate, and its
+     * trust manager checks those of nodes and clients. A context does not reveal whom it trusts, so a node that listens
+     * beyond loopback also needs {@link #peerSecret}.
+     *
+     * @return the current context; empty by default
+     */
+    public Optional<SSLContext> tlsContext() {
+        return Optional.ofNullable(values.tlsContext)
+                .map(current -> Objects.requireNonNull(current.get(), "the supplier of tlsContext returned null"));
+    }
+
+    /** @return whether {@link #tlsCert}, {@link #tlsKeystore} or {@link #tlsContext} is set */
+    public boolean usesTls() {
+        return values.tlsCert != null || values.tlsKeystore != null || values.tlsContext != null;
     }
 
     /**
@@ -691,6 +740,11 @@ public final class Options {
         private @Nullable Path tlsCert;
         private @Nullable Path tlsKey;
         private @Nullable Path tlsCa;
+        private @Nullable Path tlsKeystore;
+        private @Nullable String tlsKeystorePassword;
+        private @Nullable Path tlsTruststore;
+        private @Nullable String tlsTruststorePassword;
+        private @Nullable Supplier<SSLContext> tlsContext;
         private boolean checkInvariants;
         private boolean insecure;
         private Duration heartbeat = Duration.ofMillis(100);
@@ -769,6 +823,11 @@ public final class Options {
             this.tlsCert = other.tlsCert;
             this.tlsKey = other.tlsKey;
             this.tlsCa = other.tlsCa;
+            this.tlsKeystore = other.tlsKeystore;
+            this.tlsKeystorePassword = other.tlsKeystorePassword;
+            this.tlsTruststore = other.tlsTruststore;
+            this.tlsTruststorePassword = other.tlsTruststorePassword;
+            this.tlsContext = other.tlsContext;
             this.checkInvariants = other.checkInvariants;
             this.insecure = other.insecure;
             this.heartbeat = other.heartbeat;
@@ -1148,6 +1207,45 @@ public final class Options {
             return this;
         }
 
+        /** Sets {@link Options#tlsKeystore}. */
+        public Builder tlsKeystore(Path value) {
+            this.tlsKeystore = value;
+            return this;
+        }
+
+        /** Sets {@link Options#tlsKeystorePassword}. */
+        public Builder tlsKeystorePassword(String value) {
+            this.tlsKeystorePassword = value;
+            return this;
+        }
+
+        /** Sets {@link Options#tlsTruststore}. */
+        public Builder tlsTruststore(Path value) {
+            this.tlsTruststore = value;
+            return this;
+        }
+
+        /** Sets {@link Options#tlsTruststorePassword}. */
+        public Builder tlsTruststorePassword(String value) {
+            this.tlsTruststorePassword = value;
+            return this;
+        }
+
+        /** Sets {@link Options#tlsContext}. */
+        public Builder tlsContext(SSLContext value) {
+            Objects.requireNonNull(value, "tlsContext");
+            return tlsContext(() -> value);
+        }
+
+        /**
+         * Sets a {@link Options#tlsContext} that can be replaced, to renew certificates. The supplier is called often
+         * and from any thread, and should return the same object until there is a new context.
+         */
+        public Builder tlsContext(Supplier<SSLContext> current) {
+            this.tlsContext = Objects.requireNonNull(current, "tlsContext");
+            return this;
+        }
+
         /** Sets {@link Options#checkInvariants}. */
         public Builder checkInvariants(boolean value) {
             this.checkInvariants = value;
@@ -1412,10 +1510,7 @@ public final class Options {
                     !standalone || redirect == Redirect.FORWARD,
                     "standalone must be off unless redirect is forward: a single Redis master never redirects");
             check(!leaderPatience.isNegative(), "leaderPatience must not be negative");
-            check(
-                    (tlsCert == null) == (tlsKey == null),
-                    "tlsCert and tlsKey must be set together: a certificate and its private key");
-            check(tlsCa == null || tlsCert != null, "tlsCa needs tlsCert and tlsKey as well");
+            checkTls();
             check(password == null || !password.isEmpty(), "password must not be empty");
             check(peerSecret == null || !peerSecret.isEmpty(), "peerSecret must not be empty");
             check(peerSecretBefore == null || peerSecret != null, "peerSecretBefore needs peerSecret as well");
@@ -1457,6 +1552,27 @@ public final class Options {
                                     && clusterAnnouncePort > 0
                                     && clusterAnnouncePort <= MAX_PORT - further),
                     "clusterAnnouncePort needs a clusterPort, and must leave room for its range");
+        }
+
+        private void checkTls() {
+            check(
+                    tlsContext == null
+                            || Stream.of(tlsCert, tlsKey, tlsCa, tlsKeystore, tlsTruststore).allMatch(Objects::isNull),
+                    "tlsContext has its own key and authorities, so it can't be combined with TLS files");
+            check(
+                    tlsKeystore == null || (tlsCert == null && tlsKey == null),
+                    "set either tlsKeystore, or tlsCert and tlsKey");
+            check(tlsTruststore == null || tlsCa == null, "set either tlsTruststore or tlsCa");
+            check(
+                    (tlsCert == null) == (tlsKey == null),
+                    "tlsCert and tlsKey must be set together: a certificate and its private key");
+            boolean hasKey = tlsCert != null || tlsKeystore != null;
+            check(tlsCa == null || hasKey, "tlsCa needs tlsCert and tlsKey as well");
+            check(tlsTruststore == null || hasKey, "tlsTruststore needs tlsKeystore as well");
+            check(tlsKeystorePassword == null || tlsKeystore != null, "tlsKeystorePassword needs tlsKeystore as well");
+            check(
+                    tlsTruststorePassword == null || tlsTruststore != null,
+                    "tlsTruststorePassword needs tlsTruststore as well");
         }
 
         private static void check(boolean holds, String message) {

@@ -27,6 +27,7 @@ public final class RedconProvider implements TransportProvider {
                 SecurityOption.PASSWORD,
                 SecurityOption.PEER_SECRET,
                 SecurityOption.TLS,
+                SecurityOption.TLS_CONTEXT,
                 SecurityOption.CLIENT_LIMITS,
                 SecurityOption.CLUSTER_PORTS));
     }

@@ -176,7 +176,7 @@ final class RedconTransport implements Transport {
 
     private static @Nullable TlsManager tls(Options options) {
         try {
-            return options.tlsCert().isPresent() ? TlsManager.open(options) : null;
+            return options.usesTls() ? TlsManager.open(options) : null;
         } catch (IOException | GeneralSecurityException e) {
             throw new HuckException.StartFailed("ERR no TLS: " + e.getMessage(), e);
         }

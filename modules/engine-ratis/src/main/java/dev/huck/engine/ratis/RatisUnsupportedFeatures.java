@@ -23,6 +23,8 @@ final class RatisUnsupportedFeatures {
                 "--peer-secret-before none; stop all nodes, and start them with --peer-secret");
         refuse(options.holdVersion(), "--hold-version; hold the versions with --protocol-max");
         refuse(options.tlsCert().isPresent(), "--tls-cert; let a proxy speak TLS");
+        refuse(options.tlsKeystore().isPresent(), "--tls-keystore; let a proxy speak TLS");
+        refuse(options.tlsContext().isPresent(), "tlsContext; let a proxy speak TLS");
         refuse(options.backend().isPresent(), "--backend; " + RATIS_OWNS_LOG);
         refuse(options.logTailBytes() != Options.builder().build().logTailBytes(), "--log-tail; " + RATIS_OWNS_LOG);
         refuse(options.compression(), "--compression; " + RATIS_OWNS_LOG);

@@ -54,6 +54,8 @@ public final class PathNames {
         options.tlsCert().ifPresent(path -> check("tlsCert", path));
         options.tlsKey().ifPresent(path -> check("tlsKey", path));
         options.tlsCa().ifPresent(path -> check("tlsCa", path));
+        options.tlsKeystore().ifPresent(path -> check("tlsKeystore", path));
+        options.tlsTruststore().ifPresent(path -> check("tlsTruststore", path));
     }
 
     private static void check(String option, Path path) {

@@ -32,6 +32,9 @@ public final class TransportCheck {
             new Setting("--tls-cert", SecurityOption.TLS, Options::tlsCert),
             new Setting("--tls-key", SecurityOption.TLS, Options::tlsKey),
             new Setting("--tls-ca", SecurityOption.TLS, Options::tlsCa),
+            new Setting("--tls-keystore", SecurityOption.TLS_CONTEXT, Options::tlsKeystore),
+            new Setting("--tls-truststore", SecurityOption.TLS_CONTEXT, Options::tlsTruststore),
+            new Setting("tlsContext", SecurityOption.TLS_CONTEXT, Options::tlsContext),
             new Setting("--max-connections", SecurityOption.CLIENT_LIMITS, Options::maxConnections),
             new Setting("--max-arguments", SecurityOption.CLIENT_LIMITS, Options::maxArguments),
             new Setting("--max-output", SecurityOption.CLIENT_LIMITS, Options::maxOutputBytes),
@@ -160,7 +163,8 @@ public final class TransportCheck {
     }
 
     private boolean lacks(SecurityOption option) {
-        return declared != null && !declared.contains(option);
+        // A transport without a declaration predates TLS_CONTEXT, and would speak plain text.
+        return declared == null ? option.equals(SecurityOption.TLS_CONTEXT) : !declared.contains(option);
     }
 
     private boolean lacksPeerAuthentication() {

@@ -32,6 +32,13 @@ public final class SecurityOption {
     public static final SecurityOption TLS = new SecurityOption("TLS");
 
     /**
+     * {@link Options#tlsKeystore}, {@link Options#tlsTruststore} and {@link Options#tlsContext}, in addition to {@link
+     * #TLS} and with the same duties. A transport honours them if it leaves it to {@link TransportSecurity#tls} whether
+     * and with which context it speaks TLS. A node refuses these options even if its transport has no declaration.
+     */
+    public static final SecurityOption TLS_CONTEXT = new SecurityOption("TLS_CONTEXT");
+
+    /**
      * {@link Options#maxConnections}, {@link Options#maxArguments}, {@link Options#maxOutputBytes}, {@link
      * Options#idleTimeout} and {@link Options#partialCommandTimeout}. The transport refuses or disconnects a client that
      * exceeds one of these limits, and does not read a command beyond {@link Options#maxCommandBytes}.

@@ -4,27 +4,22 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.internal.Exposure;
 import dev.huck.raft.api.internal.PeerSecretKeys;
-import dev.huck.raft.api.internal.Pem;
+import dev.huck.raft.api.internal.SslContexts;
+import dev.huck.raft.api.internal.TlsFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
-import java.security.cert.X509Certificate;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.SecretKey;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +41,7 @@ public final class TransportSecurity {
     private final List<SecretKey> keys;
     private final SecureRandom random = new SecureRandom();
 
-    private List<ByteBuffer> tlsFiles = List.of();
+    private @Nullable TlsFiles tlsFiles;
     private @Nullable SSLContext tls;
     private @Nullable String tlsFailure;
 
@@ -65,7 +60,7 @@ public final class TransportSecurity {
     public static TransportSecurity of(Options options) {
         TransportSecurity security = new TransportSecurity(options);
         try {
-            security.readTlsFiles();
+            security.loadTls();
         } catch (IOException | GeneralSecurityException e) {
             throw new HuckException.StartFailed("ERR no TLS: " + e.getMessage(), e);
         }
@@ -168,7 +163,7 @@ public final class TransportSecurity {
     /**
      * Returns a context that presents the node's certificate and trusts its authorities. Call this method for each
      * connection: it reads the files, so that a renewed certificate is used. While the files are unusable, it logs that
-     * once and returns the previous context.
+     * once and returns the previous context. If {@link Options#tlsContext} is set, it returns that context.
      *
      * <p>The transport still has to ask for the other side's certificate when it accepts a connection, to require one
      * from a peer, and to have the host name checked when it connects.
@@ -177,9 +172,9 @@ public final class TransportSecurity {
      */
     public synchronized Optional<SSLContext> tls() {
         try {
-            readTlsFiles();
+            loadTls();
             tlsFailure = null;
-        } catch (IOException | GeneralSecurityException e) {
+        } catch (IOException | GeneralSecurityException | RuntimeException e) {
             if (!e.toString().equals(tlsFailure)) {
                 LOG.warn("the previous TLS certificate stays in use: {}", e.getMessage());
             }
@@ -188,49 +183,16 @@ public final class TransportSecurity {
         return Optional.ofNullable(tls);
     }
 
-    private synchronized void readTlsFiles() throws IOException, GeneralSecurityException {
-        List<Pem> files = new ArrayList<>();
-        for (Optional<Path> file : List.of(options.tlsCert(), options.tlsKey(), options.tlsCa())) {
-            if (file.isPresent()) {
-                files.add(Pem.read(file.get()));
+    private synchronized void loadTls() throws IOException, GeneralSecurityException {
+        Optional<SSLContext> given = options.tlsContext();
+        if (given.isPresent()) {
+            tls = given.get();
+        } else if (options.usesTls()) {
+            TlsFiles files = TlsFiles.read(options);
+            if (!files.hasSameContent(tlsFiles)) {
+                tls = SslContexts.of(files.key(), files.authorities());
+                tlsFiles = files;
             }
         }
-        List<ByteBuffer> contents =
-                files.stream().map(file -> ByteBuffer.wrap(file.content())).toList();
-        if (!contents.equals(tlsFiles)) {
-            tls = context(files.get(0), files.get(1), files.size() > 2 ? files.get(2) : null);
-            tlsFiles = contents;
-        }
-    }
-
-    private static SSLContext context(Pem certificate, Pem key, @Nullable Pem authorities)
-            throws IOException, GeneralSecurityException {
-        char[] noPassword = {};
-        KeyStore own = emptyStore();
-        own.setKeyEntry(
-                "node",
-                key.keyOf(certificate),
-                noPassword,
-                certificate.certificates().toArray(X509Certificate[]::new));
-        KeyManagerFactory identity = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        identity.init(own, noPassword);
-        KeyStore trusted = null;
-        if (authorities != null) {
-            trusted = emptyStore();
-            for (X509Certificate authority : authorities.certificates()) {
-                trusted.setCertificateEntry("authority" + trusted.size(), authority);
-            }
-        }
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(trusted);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(identity.getKeyManagers(), trust.getTrustManagers(), null);
-        return context;
-    }
-
-    private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-        store.load(null, null);
-        return store;
     }
 }

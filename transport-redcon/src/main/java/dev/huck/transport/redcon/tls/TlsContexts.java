@@ -1,5 +1,8 @@
 package dev.huck.transport.redcon.tls;
 
+import dev.huck.raft.api.internal.SslContexts;
+import dev.huck.raft.api.internal.TlsFiles;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
@@ -12,14 +15,26 @@ import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.security.KeyStore.PrivateKeyEntry;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** The TLS contexts for incoming and outgoing connections, built from one set of certificates. */
-record TlsContexts(TlsIdentity identity, CertificateValidity validity, SslContext accepting, SslContext connecting) {
+/**
+ * The TLS contexts for incoming and outgoing connections, built from one set of certificates.
+ *
+ * @param forwarding for connecting to other nodes as an ordinary client. It presents no certificate, unless it is the
+ *     application's context
+ * @param isFromApplication whether the contexts wrap the application's {@link SSLContext}
+ */
+record TlsContexts(TlsIdentity identity, CertificateValidity validity, SslContext accepting, SslContext connecting, SSLContext forwarding, boolean isFromApplication) {
+    private static final ApplicationProtocolConfig PEER_ALPN = new ApplicationProtocolConfig(
+            Protocol.ALPN,
+            SelectorFailureBehavior.NO_ADVERTISE,
+            SelectedListenerFailureBehavior.ACCEPT,
+            TlsClientHello.PEER_ALPN);
+
     private static final String[] PROTOCOL_VERSIONS = {"TLSv1.3", "TLSv1.2"};
 
     /**
@@ -38,49 +53,62 @@ record TlsContexts(TlsIdentity identity, CertificateValidity validity, SslContex
             "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256");
 
     /**
-     * Builds the contexts.
+     * Builds the contexts from files.
      *
      * @param requiresSecret whether peers must prove the peer secret, in which case they need no {@code clientAuth}
      */
-    static TlsContexts of(TlsIdentity identity, boolean requiresSecret) throws IOException, GeneralSecurityException {
-        X509ExtendedTrustManager trust = identity.trustManager();
-        X509Certificate[] chain = identity.chain().toArray(X509Certificate[]::new);
+    static TlsContexts of(TlsFiles files, boolean requiresSecret) throws IOException, GeneralSecurityException {
+        PrivateKeyEntry key = files.key();
+        X509Certificate[] chain = (X509Certificate[]) key.getCertificateChain();
+        List<X509Certificate> authorities = files.authorities();
+        X509ExtendedTrustManager trust = SslContexts.trustManager(authorities);
         return new TlsContexts(
-                identity,
-                CertificateValidity.of(identity.chain(), List.of(trust.getAcceptedIssuers())),
+                new TlsIdentity(List.of(chain)),
+                CertificateValidity.of(List.of(chain), List.of(trust.getAcceptedIssuers())),
                 // Whether a connection comes from a peer is known only after the handshake, so a client certificate is
                 // requested but not required.
-                common(SslContextBuilder.forServer(identity.key(), chain), identity)
+                common(SslContextBuilder.forServer(key.getPrivateKey(), chain))
                         .trustManager(requiresSecret ? new ServerAuthTrustManager(trust) : trust)
                         .clientAuth(ClientAuth.OPTIONAL)
                         .build(),
-                common(SslContextBuilder.forClient().keyManager(identity.key(), chain), identity)
-                        .applicationProtocolConfig(new ApplicationProtocolConfig(
-                                Protocol.ALPN,
-                                SelectorFailureBehavior.NO_ADVERTISE,
-                                SelectedListenerFailureBehavior.ACCEPT,
-                                TlsClientHello.PEER_ALPN))
-                        .build());
+                common(SslContextBuilder.forClient().keyManager(key.getPrivateKey(), chain))
+                        .trustManager(trust)
+                        .applicationProtocolConfig(PEER_ALPN)
+                        .build(),
+                SslContexts.of(null, authorities),
+                false);
     }
 
-    private static SslContextBuilder common(SslContextBuilder builder, TlsIdentity identity) {
-        if (!identity.authorities().isEmpty()) {
-            builder.trustManager(identity.authorities().toArray(X509Certificate[]::new));
-        }
+    private static SslContextBuilder common(SslContextBuilder builder) {
         return builder.protocols(PROTOCOL_VERSIONS).ciphers(CIPHER_SUITES, SupportedCipherSuiteFilter.INSTANCE);
     }
 
-    /**
-     * Returns a context for connecting to other nodes as an ordinary client. It presents no certificate, so the
-     * connection is never taken for a peer's.
-     */
-    SSLContext anonymous() throws SSLException {
-        SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
-        return ((JdkSslContext) common(builder, identity).build()).context();
+    /** Wraps the application's context, with the same protocol versions and cipher suites as for files. */
+    static TlsContexts of(SSLContext context) throws GeneralSecurityException {
+        try {
+            SslContext accepting = wrap(context, false);
+            List<X509Certificate> chain = CertificateProbe.chainOf(accepting.newEngine(ByteBufAllocator.DEFAULT));
+            return new TlsContexts(
+                    new TlsIdentity(chain), CertificateValidity.of(chain, List.of()), accepting, wrap(context, true), context, true);
+        } catch (IllegalStateException | IllegalArgumentException e) {
+            throw new GeneralSecurityException("the SSLContext can't be used: " + e.getMessage(), e);
+        }
     }
 
-    /** The TLS implementation in use: Netty chooses BoringSSL if it is on the path. */
+    private static SslContext wrap(SSLContext context, boolean isClient) {
+        return new JdkSslContext(
+                context,
+                isClient,
+                CIPHER_SUITES,
+                SupportedCipherSuiteFilter.INSTANCE,
+                isClient ? PEER_ALPN : ApplicationProtocolConfig.DISABLED,
+                isClient ? ClientAuth.NONE : ClientAuth.OPTIONAL,
+                PROTOCOL_VERSIONS,
+                false);
+    }
+
+    /** The TLS implementation in use: for files, Netty chooses BoringSSL if it is on the path. */
     SslProvider provider() {
-        return SslContext.defaultServerProvider();
+        return isFromApplication ? SslProvider.JDK : SslContext.defaultServerProvider();
     }
 }

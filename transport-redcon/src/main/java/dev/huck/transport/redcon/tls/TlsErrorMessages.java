@@ -33,7 +33,7 @@ final class TlsErrorMessages {
      * Describes a failure as a clause about the other side, such as "it does not speak TLS".
      *
      * @param alert the number of the alert that the other side sent; -1 for none
-     * @param own this node's certificate and key
+     * @param own this node's certificate
      */
     static String describe(Throwable failure, int alert, TlsIdentity own) {
         Throwable cause = failure;

@@ -2,6 +2,7 @@ package dev.huck.transport.redcon.tls;
 
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.internal.Exposure;
+import dev.huck.raft.api.internal.TlsFiles;
 import dev.huck.transport.redcon.io.ClientSocket;
 import dev.huck.transport.redcon.io.LogMessageRateLimiter;
 import io.netty.channel.Channel;
@@ -33,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sets up TLS on connections, and reloads the certificates when their files change. A handshake takes milliseconds of
+ * Sets up TLS on connections, and reloads the certificates when they change. A handshake takes milliseconds of
  * processor time, so it runs outside the I/O threads. Peers and clients have separate handshake threads, so that a
  * burst of clients does not delay the links between nodes.
  */
@@ -48,6 +49,9 @@ public final class TlsManager implements AutoCloseable {
     private static final AttributeKey<TlsManager> ACCEPTED_BY = AttributeKey.valueOf(TlsManager.class, "accepted by");
 
     private static final long RELOAD_INTERVAL_MILLIS = 1000;
+
+    /** Every so many checks, an unchanged {@link SSLContext} is probed: its key manager may have a new certificate. */
+    private static final int CHECKS_PER_PROBE = 30;
 
     private static final Duration EXPIRY_WARNING_INTERVAL = Duration.ofDays(1);
 
@@ -70,6 +74,8 @@ public final class TlsManager implements AutoCloseable {
      */
     private TlsFiles loadedFiles;
 
+    private long checks;
+
     /** The problem that the previous check of the files found; null for none. */
     private @Nullable String lastProblem;
 
@@ -90,7 +96,7 @@ public final class TlsManager implements AutoCloseable {
     /**
      * Reads the certificates, and starts polling their files for changes.
      *
-     * @param options options that name a certificate and a key
+     * @param options options that use TLS
      * @throws IOException if a file can't be read
      * @throws GeneralSecurityException if a file's content is not usable
      */
@@ -106,7 +112,8 @@ public final class TlsManager implements AutoCloseable {
     }
 
     private static TlsContexts load(TlsFiles files, Options options) throws IOException, GeneralSecurityException {
-        return TlsContexts.of(TlsIdentity.of(files), Exposure.requiresSecret(options));
+        Optional<SSLContext> given = options.tlsContext();
+        return given.isPresent() ? TlsContexts.of(given.get()) : TlsContexts.of(files, Exposure.requiresSecret(options));
     }
 
     private static ThreadFactory daemonThreads(String name) {
@@ -139,15 +146,20 @@ public final class TlsManager implements AutoCloseable {
                 validity.problem(now).or(() -> validity.upcomingExpiry(now)).orElse(null);
         if (warning != null
                 && (!warning.equals(loggedExpiry) || now.isAfter(expiryLoggedAt.plus(EXPIRY_WARNING_INTERVAL)))) {
-            log.warn("{}; replace its file, as clients and nodes connect only while it is valid", warning);
+            log.warn("{}; replace its {}, as clients and nodes connect only while it is valid", warning, contexts.isFromApplication() ? "SSLContext" : "file");
             expiryLoggedAt = now;
         }
         loggedExpiry = warning;
     }
 
     private void warnOfMissingClientAuth() throws GeneralSecurityException {
-        if (!Exposure.requiresSecret(options)
-                && TlsIdentity.lacksClientAuth(contexts.identity().chain().get(0))) {
+        if (!TlsIdentity.lacksClientAuth(contexts.identity().chain().get(0))) {
+            return;
+        }
+        if (contexts.isFromApplication()) {
+            log.warn("nodes with an SSLContext will refuse this node's certificate: it lacks the extended key usage"
+                    + " clientAuth; get one with that usage, or use tlsKeystore and peerSecret");
+        } else if (!Exposure.requiresSecret(options)) {
             log.warn("other nodes will refuse this node's certificate: it {}", TlsErrorMessages.NO_CLIENT_AUTH);
         }
     }
@@ -158,24 +170,29 @@ public final class TlsManager implements AutoCloseable {
     }
 
     /**
-     * Reloads the files if they have changed, unless that would replace a valid certificate by one that is not valid
-     * now. Returns the problem with the files; null if there is none.
+     * Loads changed files or a changed context, unless that would replace a valid certificate by one that is not valid
+     * now. Returns the problem with them; null if there is none.
      */
     private @Nullable String reload() {
         try {
             TlsFiles files = TlsFiles.read(options);
             // Compare the contents: a file may be replaced by a link to another folder, or rewritten unchanged.
-            if (!files.hasSameContent(loadedFiles)) {
+            boolean isReplaced = !files.hasSameContent(loadedFiles)
+                    || options.tlsContext().filter(given -> !given.equals(contexts.forwarding())).isPresent();
+            if (isReplaced || (contexts.isFromApplication() && ++checks % CHECKS_PER_PROBE == 0)) {
                 TlsContexts loaded = load(files, options);
                 Instant now = Instant.now();
                 Optional<String> invalid = loaded.validity().problem(now);
-                if (invalid.isPresent() && contexts.validity().problem(now).isEmpty()) {
+                if (isReplaced && invalid.isPresent() && contexts.validity().problem(now).isEmpty()) {
                     return invalid.get();
                 }
+                boolean isNew = !files.hasSameContent(loadedFiles) || !loaded.identity().equals(contexts.identity());
                 contexts = loaded;
                 loadedFiles = files;
-                log.info("new connections use the reloaded {}", contexts.identity());
-                warnOfMissingClientAuth();
+                if (isNew) {
+                    log.info("new connections use the reloaded {}", contexts.identity());
+                    warnOfMissingClientAuth();
+                }
             }
             loggedProblem = null;
             return null;
@@ -193,7 +210,9 @@ public final class TlsManager implements AutoCloseable {
     public void accept(ChannelHandlerContext next, boolean isPeer) {
         TlsContexts current = contexts;
         SocketChannel channel = (SocketChannel) next.channel();
-        channel.attr(PRESENTED_CERTIFICATE).set(current.identity().chain().get(0));
+        if (!current.isFromApplication()) {
+            channel.attr(PRESENTED_CERTIFICATE).set(current.identity().chain().get(0));
+        }
         channel.attr(ACCEPTED_BY).set(this);
         ChannelPipeline pipeline = channel.pipeline();
         TlsRecordFilter threshold = new TlsRecordFilter(channel, isPeer ? peerHandshakes : clientHandshakes);
@@ -253,11 +272,7 @@ public final class TlsManager implements AutoCloseable {
      */
     public static Optional<SSLContext> toMembers(Channel accepted) {
         TlsManager tls = accepted.attr(ACCEPTED_BY).get();
-        try {
-            return tls == null ? Optional.empty() : Optional.of(tls.contexts.anonymous());
-        } catch (SSLException e) {
-            throw new IllegalStateException("can't create a TLS context from the loaded authorities", e);
-        }
+        return tls == null ? Optional.empty() : Optional.of(tls.contexts.forwarding());
     }
 
     /** Describes why a connection to another node has failed, as a clause about that node. */
@@ -271,6 +286,16 @@ public final class TlsManager implements AutoCloseable {
      */
     public static boolean hasPeerCertificate(Channel channel) {
         return remoteCertificate(channel) != null;
+    }
+
+    private static @Nullable Certificate presentedCertificate(Channel channel) {
+        Certificate known = channel.attr(PRESENTED_CERTIFICATE).get();
+        SslHandler handler = channel.pipeline().get(SslHandler.class);
+        if (known != null || handler == null) {
+            return known;
+        }
+        // The application's key manager may choose another certificate for each connection.
+        return handler.engine().getSession().getLocalCertificates()[0];
     }
 
     private static @Nullable Certificate remoteCertificate(Channel channel) {
@@ -290,7 +315,7 @@ public final class TlsManager implements AutoCloseable {
      * @return the certificate's SHA-256 hash; empty without TLS
      */
     public static byte[] fingerprint(Channel channel, boolean accepted) {
-        Certificate shown = accepted ? channel.attr(PRESENTED_CERTIFICATE).get() : remoteCertificate(channel);
+        Certificate shown = accepted ? presentedCertificate(channel) : remoteCertificate(channel);
         try {
             return shown == null
                     ? new byte[0]

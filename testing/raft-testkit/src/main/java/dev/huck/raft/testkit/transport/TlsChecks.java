@@ -5,47 +5,72 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.internal.Pem;
+import dev.huck.raft.api.internal.SslContexts;
+import dev.huck.raft.api.internal.TlsFiles;
 import dev.huck.raft.api.spi.TransportSecurity;
 import dev.huck.raft.testkit.transport.SecurityFixture.Forbidden;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.List;
+import java.util.UUID;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
-/** The tests of {@link dev.huck.raft.api.spi.SecurityOption#TLS}. */
+/** The tests of {@link dev.huck.raft.api.spi.SecurityOption#TLS} and of {@code TLS_CONTEXT}. */
 final class TlsChecks {
+    /** How the nodes get their certificates. */
+    enum Source { PEM, STORES, CONTEXT }
+
+    private static final String STORE_PASSWORD = "password of the stores";
+
+    private final Source source;
     private final SecurityFixture test;
     private final TestAuthority trusted;
     private final TestAuthority untrusted;
 
-    TlsChecks(SecurityFixture test) throws IOException, GeneralSecurityException {
+    TlsChecks(SecurityFixture test, Source source) throws IOException, GeneralSecurityException {
         Path folder = test.folder();
+        this.source = source;
         this.test = test;
         this.trusted = new TestAuthority(folder.resolve("trusted"));
         this.untrusted = new TestAuthority(folder.resolve("untrusted"));
     }
 
     /** Everybody trusts the node's authority, so only the node's own checks can stop a connection. */
-    private Options.Builder options(TestAuthority.Identity identity) {
-        return SecurityFixture.options()
+    private Options.Builder options(TestAuthority.Identity identity) throws IOException, GeneralSecurityException {
+        Options.Builder pem = SecurityFixture.options()
                 .tlsCert(identity.certificate())
                 .tlsKey(identity.key())
                 .tlsCa(trusted.certificate());
+        TlsFiles files = TlsFiles.read(pem.build());
+        return switch (source) {
+            case PEM -> pem;
+            case CONTEXT -> SecurityFixture.options().tlsContext(SslContexts.of(files.key(), files.authorities()));
+            case STORES -> SecurityFixture.options()
+                    .tlsKeystore(store(files.key()))
+                    .tlsKeystorePassword(STORE_PASSWORD)
+                    .tlsTruststore(store(new KeyStore.TrustedCertificateEntry(files.authorities().get(0))))
+                    .tlsTruststorePassword(STORE_PASSWORD);
+        };
+    }
+
+    private Path store(KeyStore.Entry entry) throws IOException, GeneralSecurityException {
+        char[] password = STORE_PASSWORD.toCharArray();
+        KeyStore store = KeyStore.getInstance("JKS");
+        store.load(null, null);
+        store.setEntry("entry", entry, entry instanceof KeyStore.PrivateKeyEntry ? new KeyStore.PasswordProtection(password) : null);
+        Path file = trusted.certificate().resolveSibling(UUID.randomUUID() + ".jks");
+        try (OutputStream out = Files.newOutputStream(file)) {
+            store.store(out, password);
+        }
+        return file;
     }
 
     private SSLContext withoutCertificate() throws IOException, GeneralSecurityException {
-        KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
-        authorities.load(null, null);
-        authorities.setCertificateEntry(
-                "authority", Pem.read(trusted.certificate()).certificates().get(0));
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(authorities);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
-        return context;
+        return SslContexts.of(null, Pem.read(trusted.certificate()).certificates());
     }
 
     private List<String> clientAddresses(FakeGateway node) {

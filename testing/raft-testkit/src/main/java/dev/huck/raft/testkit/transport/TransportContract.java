@@ -593,12 +593,24 @@ public abstract class TransportContract {
 
     @Test
     public void plainTextIsNeitherServedNorSentWithTls() throws IOException, GeneralSecurityException {
-        ifDeclared(SecurityOption.TLS, test -> new TlsChecks(test).plainText());
+        ifDeclared(SecurityOption.TLS, test -> new TlsChecks(test, TlsChecks.Source.PEM).plainText());
     }
 
     @Test
     public void anUntrustedCertificateIsRefused() throws IOException, GeneralSecurityException {
-        ifDeclared(SecurityOption.TLS, test -> new TlsChecks(test).certificates());
+        ifDeclared(SecurityOption.TLS, test -> new TlsChecks(test, TlsChecks.Source.PEM).certificates());
+    }
+
+    @Test
+    public void keystoresProtectLikePemFiles() throws IOException, GeneralSecurityException {
+        ifDeclared(SecurityOption.TLS_CONTEXT, test -> new TlsChecks(test, TlsChecks.Source.STORES).plainText());
+        ifDeclared(SecurityOption.TLS_CONTEXT, test -> new TlsChecks(test, TlsChecks.Source.STORES).certificates());
+    }
+
+    @Test
+    public void anSslContextProtectsLikePemFiles() throws IOException, GeneralSecurityException {
+        ifDeclared(SecurityOption.TLS_CONTEXT, test -> new TlsChecks(test, TlsChecks.Source.CONTEXT).plainText());
+        ifDeclared(SecurityOption.TLS_CONTEXT, test -> new TlsChecks(test, TlsChecks.Source.CONTEXT).certificates());
     }
 
     @Test
