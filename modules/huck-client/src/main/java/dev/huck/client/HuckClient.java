@@ -91,13 +91,19 @@ public final class HuckClient implements Client {
         timeout = builder.timeout;
         Supplier<SSLContext> tls = builder.context();
         List<RedisURI> seeds = builder.seeds.stream()
-                .map(seed -> tls == null ? seed : RedisURI.builder(seed).withSsl(true).build())
+                .map(seed -> tls == null
+                        ? seed
+                        : RedisURI.builder(seed).withSsl(true).build())
                 .toList();
         ClientResources resources = ClientResources.builder()
-                .nettyCustomizer(tls == null ? HalfCloseHandler.INSTALLER : new SslContextInstaller(tls, HalfCloseHandler.INSTALLER))
+                .nettyCustomizer(
+                        tls == null
+                                ? HalfCloseHandler.INSTALLER
+                                : new SslContextInstaller(tls, HalfCloseHandler.INSTALLER))
                 .build();
         lettuce = RedisClient.create(resources);
-        lettuce.setOptions(LettuceOptions.create(seeds.get(0).getTimeout(), Objects.requireNonNullElseGet(builder.ssl, SslOptions::create)));
+        lettuce.setOptions(LettuceOptions.create(
+                seeds.get(0).getTimeout(), Objects.requireNonNullElseGet(builder.ssl, SslOptions::create)));
         loop = resources.eventExecutorGroup().next();
         nodes = new LeaderConnector(lettuce, seeds, builder.group);
         blockingPool = new BlockingConnectionPool(loop, nodes);

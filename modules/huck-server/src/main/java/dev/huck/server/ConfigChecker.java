@@ -46,9 +46,11 @@ final class ConfigChecker {
         mistakes.collect(files::checkAddress);
         mistakes.collect(() -> asUsageError(() -> TransportCheck.checkIfAny(options)));
         mistakes.collect(files::checkCertificate);
-        mistakes.collect(() -> files.checkTlsFile(Setting.TLS_CA, file -> Pem.read(file).certificates()));
-mistakes.collect(() -> files.checkTlsFile(Setting.TLS_KEYSTORE, files::checkKeystore));
-mistakes.collect(() -> files.checkTlsFile(Setting.TLS_TRUSTSTORE, file -> TlsFiles.read(options).authorities()));
+        mistakes.collect(
+                () -> files.checkTlsFile(Setting.TLS_CA, file -> Pem.read(file).certificates()));
+        mistakes.collect(() -> files.checkTlsFile(Setting.TLS_KEYSTORE, files::checkKeystore));
+        mistakes.collect(() -> files.checkTlsFile(
+                Setting.TLS_TRUSTSTORE, file -> TlsFiles.read(options).authorities()));
         mistakes.throwIfAny();
     }
 
@@ -110,14 +112,15 @@ mistakes.collect(() -> files.checkTlsFile(Setting.TLS_TRUSTSTORE, file -> TlsFil
 
     private void checkCertificate() {
         checkTlsFile(Setting.TLS_CERT, file -> {
-Pem certificate = Pem.read(file);
+            Pem certificate = Pem.read(file);
             certificate.certificates().get(0).checkValidity();
             checkTlsFile(Setting.TLS_KEY, key -> Pem.read(key).keyOf(certificate));
         });
     }
 
     private void checkKeystore(Path file) throws IOException, GeneralSecurityException {
-        KeyStoreFile store = KeyStoreFile.read(file, options.tlsKeystorePassword().orElse(null));
+        KeyStoreFile store =
+                KeyStoreFile.read(file, options.tlsKeystorePassword().orElse(null));
         ((X509Certificate) store.key().getCertificate()).checkValidity();
     }
 

@@ -25,7 +25,10 @@ record SecretExposureCheck(List<String> arguments, Map<String, SettingValue> giv
             Setting.AUTH_FILE.longName(),
             Setting.PEER_SECRET_FILE.longName(),
             Setting.PEER_SECRET_BEFORE_FILE.longName(),
-            Setting.TLS_KEY.longName(), Setting.TLS_KEYSTORE.longName(), Setting.TLS_KEYSTORE_PASSWORD_FILE.longName(), Setting.TLS_TRUSTSTORE_PASSWORD_FILE.longName());
+            Setting.TLS_KEY.longName(),
+            Setting.TLS_KEYSTORE.longName(),
+            Setting.TLS_KEYSTORE_PASSWORD_FILE.longName(),
+            Setting.TLS_TRUSTSTORE_PASSWORD_FILE.longName());
 
     void warn() {
         for (String name : arguments) {

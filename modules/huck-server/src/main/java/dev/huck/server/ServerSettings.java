@@ -200,10 +200,10 @@ final class ServerSettings {
         ifSet(Setting.TLS_CERT, value -> options.tlsCert(value.asPath()));
         ifSet(Setting.TLS_KEY, value -> options.tlsKey(value.asPath()));
         ifSet(Setting.TLS_CA, value -> options.tlsCa(value.asPath()));
-ifSet(Setting.TLS_KEYSTORE, value -> options.tlsKeystore(value.asPath()));
-ifSet(Setting.TLS_TRUSTSTORE, value -> options.tlsTruststore(value.asPath()));
-secret(Setting.TLS_KEYSTORE_PASSWORD, Setting.TLS_KEYSTORE_PASSWORD_FILE, options::tlsKeystorePassword);
-secret(Setting.TLS_TRUSTSTORE_PASSWORD, Setting.TLS_TRUSTSTORE_PASSWORD_FILE, options::tlsTruststorePassword);
+        ifSet(Setting.TLS_KEYSTORE, value -> options.tlsKeystore(value.asPath()));
+        ifSet(Setting.TLS_TRUSTSTORE, value -> options.tlsTruststore(value.asPath()));
+        secret(Setting.TLS_KEYSTORE_PASSWORD, Setting.TLS_KEYSTORE_PASSWORD_FILE, options::tlsKeystorePassword);
+        secret(Setting.TLS_TRUSTSTORE_PASSWORD, Setting.TLS_TRUSTSTORE_PASSWORD_FILE, options::tlsTruststorePassword);
         secret(Setting.AUTH, Setting.AUTH_FILE, options::password);
         secret(Setting.PEER_SECRET, Setting.PEER_SECRET_FILE, options::peerSecret);
         secret(Setting.PEER_SECRET_BEFORE, Setting.PEER_SECRET_BEFORE_FILE, options::peerSecretBefore);

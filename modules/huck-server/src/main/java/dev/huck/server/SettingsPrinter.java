@@ -32,7 +32,11 @@ final class SettingsPrinter {
             Setting.PEER_SECRET,
             Setting.PEER_SECRET_FILE,
             Setting.PEER_SECRET_BEFORE,
-            Setting.PEER_SECRET_BEFORE_FILE, Setting.TLS_KEYSTORE_PASSWORD, Setting.TLS_KEYSTORE_PASSWORD_FILE, Setting.TLS_TRUSTSTORE_PASSWORD, Setting.TLS_TRUSTSTORE_PASSWORD_FILE);
+            Setting.PEER_SECRET_BEFORE_FILE,
+            Setting.TLS_KEYSTORE_PASSWORD,
+            Setting.TLS_KEYSTORE_PASSWORD_FILE,
+            Setting.TLS_TRUSTSTORE_PASSWORD,
+            Setting.TLS_TRUSTSTORE_PASSWORD_FILE);
 
     private final HuckServer server;
     private final ServerSettings arguments;

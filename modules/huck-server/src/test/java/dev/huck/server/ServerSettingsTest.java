@@ -171,7 +171,12 @@ class ServerSettingsTest {
     }
 
     private static boolean isSecret(Setting setting) {
-        return Set.of(Setting.AUTH, Setting.PEER_SECRET, Setting.PEER_SECRET_BEFORE, Setting.TLS_KEYSTORE_PASSWORD, Setting.TLS_TRUSTSTORE_PASSWORD)
+        return Set.of(
+                        Setting.AUTH,
+                        Setting.PEER_SECRET,
+                        Setting.PEER_SECRET_BEFORE,
+                        Setting.TLS_KEYSTORE_PASSWORD,
+                        Setting.TLS_TRUSTSTORE_PASSWORD)
                 .contains(setting);
     }
 

@@ -1557,7 +1557,8 @@ public final class Options {
         private void checkTls() {
             check(
                     tlsContext == null
-                            || Stream.of(tlsCert, tlsKey, tlsCa, tlsKeystore, tlsTruststore).allMatch(Objects::isNull),
+                            || Stream.of(tlsCert, tlsKey, tlsCa, tlsKeystore, tlsTruststore)
+                                    .allMatch(Objects::isNull),
                     "tlsContext has its own key and authorities, so it can't be combined with TLS files");
             check(
                     tlsKeystore == null || (tlsCert == null && tlsKey == null),

@@ -44,9 +44,13 @@ public final class Exposure {
         // TLS without a private CA does not authenticate peers: anybody can get a certificate from a public authority.
         if (!requiresSecret(options) && options.tlsContext().isPresent()) {
             missing.add("give all nodes a secret (peerSecret), because an SSLContext may trust public authorities");
-        } else if (!requiresSecret(options) && options.tlsCa().isEmpty() && options.tlsTruststore().isEmpty()) {
+        } else if (!requiresSecret(options)
+                && options.tlsCa().isEmpty()
+                && options.tlsTruststore().isEmpty()) {
             missing.add("give all nodes a secret (--peer-secret-file) or certificates of an authority of your own"
-                    + (options.tlsKeystore().isPresent() ? " (--tls-truststore)" : " (--tls-cert, --tls-key, --tls-ca)"));
+                    + (options.tlsKeystore().isPresent()
+                            ? " (--tls-truststore)"
+                            : " (--tls-cert, --tls-key, --tls-ca)"));
         }
         return options.insecure() ? "" : String.join(", and ", missing);
     }

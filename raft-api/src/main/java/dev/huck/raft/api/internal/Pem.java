@@ -147,7 +147,7 @@ public record Pem(Path file, byte[] content) {
     private String binaryFormatHint() {
         return content.length > 0 && content[0] == 0x30
                 ? "; DER and PKCS #12 files must be converted to PEM, with openssl x509, pkey or pkcs12"
- + "; a node also takes PKCS #12 with --tls-keystore and --tls-truststore"
+                        + "; a node also takes PKCS #12 with --tls-keystore and --tls-truststore"
                 : "";
     }
 

@@ -32,7 +32,8 @@ public final class TlsFiles {
         for (Optional<Path> file : List.of(
                 options.tlsCert(), options.tlsKey(), options.tlsCa(), options.tlsKeystore(), options.tlsTruststore())) {
             if (file.isPresent()) {
-                files.contents.put(file.get(), ByteBuffer.wrap(Pem.read(file.get()).content()));
+                files.contents.put(
+                        file.get(), ByteBuffer.wrap(Pem.read(file.get()).content()));
             }
         }
         return files;
@@ -46,7 +47,8 @@ public final class TlsFiles {
     /** Returns the node's key and certificate chain. The options must name a certificate or a keystore. */
     public PrivateKeyEntry key() throws GeneralSecurityException {
         if (options.tlsKeystore().isPresent()) {
-            return store(options.tlsKeystore().get(), options.tlsKeystorePassword()).key();
+            return store(options.tlsKeystore().get(), options.tlsKeystorePassword())
+                    .key();
         }
         Pem certificate = pem(options.tlsCert().orElseThrow());
         return new PrivateKeyEntry(
@@ -60,7 +62,8 @@ public final class TlsFiles {
             return options.tlsCa().isPresent() ? pem(options.tlsCa().get()).certificates() : List.of();
         }
         Path file = options.tlsTruststore().get();
-        List<X509Certificate> authorities = store(file, options.tlsTruststorePassword()).authorities();
+        List<X509Certificate> authorities =
+                store(file, options.tlsTruststorePassword()).authorities();
         if (!Exposure.requiresSecret(options) && !options.insecure()) {
             refusePublicAuthorities(file, authorities);
         }

@@ -41,8 +41,10 @@ final class CertificateProbe implements X509TrustManager {
             throw new CertificateException("the SSLContext does not answer a handshake");
         } catch (SSLException e) {
             if (probe.presented.isEmpty()) {
-                throw new CertificateException("the SSLContext presents no certificate (" + e.getMessage()
-                        + "); initialize it with a key manager that has the node's EC or RSA key", e);
+                throw new CertificateException(
+                        "the SSLContext presents no certificate (" + e.getMessage()
+                                + "); initialize it with a key manager that has the node's EC or RSA key",
+                        e);
             }
             return probe.presented;
         }

@@ -28,7 +28,13 @@ import javax.net.ssl.X509ExtendedTrustManager;
  *     application's context
  * @param isFromApplication whether the contexts wrap the application's {@link SSLContext}
  */
-record TlsContexts(TlsIdentity identity, CertificateValidity validity, SslContext accepting, SslContext connecting, SSLContext forwarding, boolean isFromApplication) {
+record TlsContexts(
+        TlsIdentity identity,
+        CertificateValidity validity,
+        SslContext accepting,
+        SslContext connecting,
+        SSLContext forwarding,
+        boolean isFromApplication) {
     private static final ApplicationProtocolConfig PEER_ALPN = new ApplicationProtocolConfig(
             Protocol.ALPN,
             SelectorFailureBehavior.NO_ADVERTISE,
@@ -89,7 +95,12 @@ record TlsContexts(TlsIdentity identity, CertificateValidity validity, SslContex
             SslContext accepting = wrap(context, false);
             List<X509Certificate> chain = CertificateProbe.chainOf(accepting.newEngine(ByteBufAllocator.DEFAULT));
             return new TlsContexts(
-                    new TlsIdentity(chain), CertificateValidity.of(chain, List.of()), accepting, wrap(context, true), context, true);
+                    new TlsIdentity(chain),
+                    CertificateValidity.of(chain, List.of()),
+                    accepting,
+                    wrap(context, true),
+                    context,
+                    true);
         } catch (IllegalStateException | IllegalArgumentException e) {
             throw new GeneralSecurityException("the SSLContext can't be used: " + e.getMessage(), e);
         }

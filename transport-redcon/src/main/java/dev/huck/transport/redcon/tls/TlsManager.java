@@ -113,7 +113,9 @@ public final class TlsManager implements AutoCloseable {
 
     private static TlsContexts load(TlsFiles files, Options options) throws IOException, GeneralSecurityException {
         Optional<SSLContext> given = options.tlsContext();
-        return given.isPresent() ? TlsContexts.of(given.get()) : TlsContexts.of(files, Exposure.requiresSecret(options));
+        return given.isPresent()
+                ? TlsContexts.of(given.get())
+                : TlsContexts.of(files, Exposure.requiresSecret(options));
     }
 
     private static ThreadFactory daemonThreads(String name) {
@@ -146,7 +148,10 @@ public final class TlsManager implements AutoCloseable {
                 validity.problem(now).or(() -> validity.upcomingExpiry(now)).orElse(null);
         if (warning != null
                 && (!warning.equals(loggedExpiry) || now.isAfter(expiryLoggedAt.plus(EXPIRY_WARNING_INTERVAL)))) {
-            log.warn("{}; replace its {}, as clients and nodes connect only while it is valid", warning, contexts.isFromApplication() ? "SSLContext" : "file");
+            log.warn(
+                    "{}; replace its {}, as clients and nodes connect only while it is valid",
+                    warning,
+                    contexts.isFromApplication() ? "SSLContext" : "file");
             expiryLoggedAt = now;
         }
         loggedExpiry = warning;
@@ -178,15 +183,20 @@ public final class TlsManager implements AutoCloseable {
             TlsFiles files = TlsFiles.read(options);
             // Compare the contents: a file may be replaced by a link to another folder, or rewritten unchanged.
             boolean isReplaced = !files.hasSameContent(loadedFiles)
-                    || options.tlsContext().filter(given -> !given.equals(contexts.forwarding())).isPresent();
+                    || options.tlsContext()
+                            .filter(given -> !given.equals(contexts.forwarding()))
+                            .isPresent();
             if (isReplaced || (contexts.isFromApplication() && ++checks % CHECKS_PER_PROBE == 0)) {
                 TlsContexts loaded = load(files, options);
                 Instant now = Instant.now();
                 Optional<String> invalid = loaded.validity().problem(now);
-                if (isReplaced && invalid.isPresent() && contexts.validity().problem(now).isEmpty()) {
+                if (isReplaced
+                        && invalid.isPresent()
+                        && contexts.validity().problem(now).isEmpty()) {
                     return invalid.get();
                 }
-                boolean isNew = !files.hasSameContent(loadedFiles) || !loaded.identity().equals(contexts.identity());
+                boolean isNew =
+                        !files.hasSameContent(loadedFiles) || !loaded.identity().equals(contexts.identity());
                 contexts = loaded;
                 loadedFiles = files;
                 if (isNew) {

@@ -22,7 +22,11 @@ import javax.net.ssl.SSLContext;
 /** The tests of {@link dev.huck.raft.api.spi.SecurityOption#TLS} and of {@code TLS_CONTEXT}. */
 final class TlsChecks {
     /** How the nodes get their certificates. */
-    enum Source { PEM, STORES, CONTEXT }
+    enum Source {
+        PEM,
+        STORES,
+        CONTEXT
+    }
 
     private static final String STORE_PASSWORD = "password of the stores";
 
@@ -49,11 +53,13 @@ final class TlsChecks {
         return switch (source) {
             case PEM -> pem;
             case CONTEXT -> SecurityFixture.options().tlsContext(SslContexts.of(files.key(), files.authorities()));
-            case STORES -> SecurityFixture.options()
-                    .tlsKeystore(store(files.key()))
-                    .tlsKeystorePassword(STORE_PASSWORD)
-                    .tlsTruststore(store(new KeyStore.TrustedCertificateEntry(files.authorities().get(0))))
-                    .tlsTruststorePassword(STORE_PASSWORD);
+            case STORES ->
+                SecurityFixture.options()
+                        .tlsKeystore(store(files.key()))
+                        .tlsKeystorePassword(STORE_PASSWORD)
+                        .tlsTruststore(store(new KeyStore.TrustedCertificateEntry(
+                                files.authorities().get(0))))
+                        .tlsTruststorePassword(STORE_PASSWORD);
         };
     }
 
@@ -61,7 +67,10 @@ final class TlsChecks {
         char[] password = STORE_PASSWORD.toCharArray();
         KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, null);
-        store.setEntry("entry", entry, entry instanceof KeyStore.PrivateKeyEntry ? new KeyStore.PasswordProtection(password) : null);
+        store.setEntry(
+                "entry",
+                entry,
+                entry instanceof KeyStore.PrivateKeyEntry ? new KeyStore.PasswordProtection(password) : null);
         Path file = trusted.certificate().resolveSibling(UUID.randomUUID() + ".jks");
         try (OutputStream out = Files.newOutputStream(file)) {
             store.store(out, password);
