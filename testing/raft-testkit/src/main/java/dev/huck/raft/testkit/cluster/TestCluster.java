@@ -329,9 +329,18 @@ public final class TestCluster
      * @return the proxy
      */
     public <T> T as(Class<T> service) {
+        return client().as(service, TIMEOUT);
+    }
+
+    /**
+     * Opens a client that sends each command to the node that leads the cluster at the moment. While no node leads, the
+     * client refuses commands with {@code CLUSTERDOWN}; its proxies retry those commands.
+     *
+     * @return the client
+     */
+    public Client client() {
         return new LeaderFollowingClient(
-                        () -> nodes.stream().filter(TestCluster::leads).findFirst())
-                .as(service, TIMEOUT);
+                () -> nodes.stream().filter(TestCluster::leads).findFirst());
     }
 
     /**

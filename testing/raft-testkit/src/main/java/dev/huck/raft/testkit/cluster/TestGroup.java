@@ -80,7 +80,17 @@ public final class TestGroup {
      * @return the proxy
      */
     public <T> T as(Class<T> service) {
-        return new LeaderFollowingClient(this::leadingNode, this::clientOn).as(service, TestCluster.TIMEOUT);
+        return client().as(service, TestCluster.TIMEOUT);
+    }
+
+    /**
+     * Opens a client that sends each command to the node that leads the group at the moment. While no node leads, the
+     * client refuses commands with {@code CLUSTERDOWN}; its proxies retry those commands.
+     *
+     * @return the client
+     */
+    public Client client() {
+        return new LeaderFollowingClient(this::leadingNode, this::clientOn);
     }
 
     private Optional<Node> leadingNode() {
