@@ -108,6 +108,8 @@
     <jnr-ffi.version>2.2.19</jnr-ffi.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>6.1.3</junit.version>
+    <kotlin.version>2.2.21</kotlin.version>
+    <kotlin-coroutines.version>1.10.2</kotlin-coroutines.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <lmdbjava.version>0.9.3</lmdbjava.version>
     <lmdbjava.native.version>0.9.33-5</lmdbjava.native.version>
@@ -297,6 +299,25 @@
         <groupId>com.badlogicgames.gdx</groupId>
         <artifactId>gdx-jnigen-loader</artifactId>
         <version>${gdx-jnigen-loader.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jetbrains.kotlin</groupId>
+        <artifactId>kotlin-bom</artifactId>
+        <version>${kotlin.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.jetbrains.kotlinx</groupId>
+        <artifactId>kotlinx-coroutines-core-jvm</artifactId>
+        <version>${kotlin-coroutines.version}</version>
+        <exclusions>
+          <!-- kotlin-stdlib brings another version of these annotations. -->
+          <exclusion>
+            <groupId>org.jetbrains</groupId>
+            <artifactId>annotations</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.pcollections</groupId>
@@ -700,6 +721,7 @@
       <modules>
         <module>format.xml</module>
         <module>testing/client-matrix</module>
+        <module>testing/kotlin-test</module>
         <module>testing/released</module>
         <module>testing/skipped-tests</module>
       </modules>
