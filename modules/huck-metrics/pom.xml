@@ -28,6 +28,12 @@
       <artifactId>raft-api</artifactId>
     </dependency>
     <dependency>
+      <!-- Only for HuckObservations. An application that has a proxy has this artifact too. -->
+      <groupId>dev.huck</groupId>
+      <artifactId>raft-json</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
     </dependency>

@@ -63,7 +63,8 @@ final class NodeConnection implements Client {
         return ask(ReadOptions.DEFAULT, command);
     }
 
-    synchronized CompletionStage<Answer> ask(ReadOptions options, Command command) {
+    @Override
+    public synchronized CompletionStage<Answer> ask(ReadOptions options, Command command) {
         if (options.equals(readOptions)) {
             return dispatch(command);
         }

@@ -6,7 +6,10 @@ import java.lang.invoke.MethodHandles;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -19,11 +22,22 @@ final class ServiceInvocationHandler implements InvocationHandler {
     private final Class<?> type;
     private final ServiceInterface service;
     private final SessionPipeline pipeline;
+    private final CallOptions options;
 
-    ServiceInvocationHandler(Class<?> type, ServiceInterface service, SessionPipeline pipeline) {
+    ServiceInvocationHandler(Class<?> type, ServiceInterface service, SessionPipeline pipeline, CallOptions options) {
         this.type = type;
         this.service = service;
         this.pipeline = pipeline;
+        this.options = options;
+    }
+
+    /** Returns the handler of a view, which shares this handler's pipeline. */
+    ServiceInvocationHandler with(UnaryOperator<CallOptions> change) {
+        return new ServiceInvocationHandler(type, service, pipeline, change.apply(options));
+    }
+
+    Object newProxy() {
+        return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, this);
     }
 
     @Override
@@ -33,24 +47,56 @@ final class ServiceInvocationHandler implements InvocationHandler {
         if (remote == null) {
             return invokeLocally(proxy, method, arguments);
         }
+        CallObserver observer = options.observer();
         Command command = remote.toCommand(arguments);
-        if (!remote.isAsynchronous()) {
-            return remote.fromResult(withAdvice(method, pipeline.execute(command, remote.isWrite())));
+        ObservedCall observed =
+                observer == null ? null : new ObservedCall(observer.onStart(type, remote.javaName(), remote.isWrite()));
+        PendingCall call = new PendingCall(command, remote.isWrite(), options, observed);
+        return remote.isAsynchronous() ? submit(remote, call) : execute(remote, call);
+    }
+
+    private @Nullable Object execute(ServiceMethod remote, PendingCall call) throws Throwable {
+        Throwable failure = null;
+        try {
+            return remote.fromResult(withAdvice(remote, pipeline.execute(call)));
+        } catch (Throwable e) {
+            failure = e;
+            throw e;
+        } finally {
+            if (call.observed != null) {
+                call.observed.end(failure);
+            }
         }
-        return pipeline.submit(command, remote.isWrite()).<@Nullable Object>thenApply(result -> {
+    }
+
+    private CompletableFuture<@Nullable Object> submit(ServiceMethod remote, PendingCall call) {
+        CompletableFuture<@Nullable Object> outcome = pipeline.submit(call).<@Nullable Object>thenApply(result -> {
             try {
-                return remote.fromResult(withAdvice(method, result));
+                return remote.fromResult(withAdvice(remote, result));
             } catch (Throwable e) {
                 throw new CompletionException(e);
             }
         });
+        ObservedCall observed = call.observed;
+        // The caller gets a copy, because a cancelled stage would not run its action.
+        return observed == null
+                ? outcome
+                : outcome.whenComplete((value, failure) -> observed.end(failure))
+                        .copy();
     }
 
     /** The caller's side adds the advice, because nodes of all versions compare the reply's text. */
-    private static Result withAdvice(Method method, Result result) {
-        return result instanceof Result.Error error
-                        && UNDECLARED_EXCEPTION.matcher(error.message()).matches()
-                ? new Result.Error(error.message() + ". If " + method.getName()
+    private static Result withAdvice(ServiceMethod method, Result result) {
+        if (!(result instanceof Result.Error error)) {
+            return result;
+        }
+        if (error.message().startsWith("ERR unknown command '" + PendingCall.KEYED_COMMAND + "'")) {
+            return new Result.Error(
+                    "ERR " + method.javaName() + " was not executed, because a node's release of Huck has"
+                            + " no idempotency keys: upgrade all nodes, or call without a key");
+        }
+        return UNDECLARED_EXCEPTION.matcher(error.message()).matches()
+                ? new Result.Error(error.message() + ". If " + method.javaName()
                         + " throws an exception for its caller, declare it in the interface's throws clause")
                 : result;
     }

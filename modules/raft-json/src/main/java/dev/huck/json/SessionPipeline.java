@@ -7,6 +7,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.ExactlyOnceClient;
 import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.internal.ReservedErrors;
 import dev.huck.raft.api.internal.Timeouts;
@@ -35,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A call fails at its deadline. If its attempt is in flight, the call keeps its place in the queue until that attempt
  * is answered, and is not sent again.
  *
+ * <p>No call is sent until the cluster's interface has passed a check. The check is repeated after a refusal, and after
+ * the session has ended, because another service may then have the group's name.
+ *
  * <p>Thread-safe. Neither the client nor a caller's callback is called while the lock is held.
  */
 final class SessionPipeline {
@@ -48,12 +52,13 @@ final class SessionPipeline {
     private static final Command OPEN = Command.of("RAFT", "SESSION", "OPEN");
 
     private final Client client;
+    private final Consumer<Result> check;
     private final long timeoutNanos;
 
     /** The calls whose attempts were sent, oldest first. They precede the unsent calls. */
-    private final Deque<Call> sent = new ArrayDeque<>();
+    private final Deque<PendingCall> sent = new ArrayDeque<>();
 
-    private final Deque<Call> unsent = new ArrayDeque<>();
+    private final Deque<PendingCall> unsent = new ArrayDeque<>();
 
     /** The session's id; 0 if no session is open. */
     private long session;
@@ -64,9 +69,16 @@ final class SessionPipeline {
     private long lastCompleted;
 
     private int inFlight;
+    private boolean isChecked;
+
+    /** Whether the check of the interface or the opening of the session is in flight. */
     private boolean isOpening;
+
     private long openSentAt;
-    private @Nullable Answer openAnswer;
+
+    /** Handles the answer to that step under the lock, and adds to the completions; null until the answer arrives. */
+    private @Nullable Consumer<List<Runnable>> openingEnd;
+
     private boolean isPaused;
     private boolean isTimerSet;
 
@@ -81,39 +93,13 @@ final class SessionPipeline {
     /** One of the client's futures. Futures derived from it refuse to block the client's own threads. */
     private volatile @Nullable CompletableFuture<?> clientFuture;
 
-    private static final class Call {
-        final Command command;
-        final boolean isWrite;
-        final long deadline;
-        final CompletableFuture<Result> future = new CompletableFuture<>();
-
-        /** A write's sequence number in the current session; 0 until the write is sent. */
-        long number;
-
-        /** When the latest attempt was sent. */
-        long sentAt;
-
-        boolean mayBeExecuted;
-
-        /** Whether the deadline has passed, and the caller has been told. */
-        boolean isExpired;
-
-        /** The answer to the latest attempt; null while that attempt is in flight. */
-        @Nullable
-        Answer answer;
-
-        Call(Command command, boolean isWrite, long deadline) {
-            this.command = command;
-            this.isWrite = isWrite;
-            this.deadline = deadline;
-        }
-    }
-
-    SessionPipeline(Client client, Duration timeout) {
+    /** @param check gets the description of the cluster's interface, and throws to refuse the waiting calls */
+    SessionPipeline(Client client, Duration timeout, Consumer<Result> check) {
         if (timeout.isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException("the timeout must be positive, not " + timeout);
         }
         this.client = client;
+        this.check = check;
         timeoutNanos = Timeouts.nanos(timeout);
     }
 
@@ -121,13 +107,14 @@ final class SessionPipeline {
      * Sends a command. If the command gets no result, the future fails with a {@link HuckException}, or with a
      * {@link CommandException} for a missing group. So no refusal is taken for an error of the service.
      */
-    CompletableFuture<Result> submit(Command command, boolean isWrite) {
-        return checked(enqueue(command, isWrite).future);
+    CompletableFuture<Result> submit(PendingCall call) {
+        enqueue(call);
+        return checked(call.future);
     }
 
     /** Sends a command and waits for its result, or throws the failure that {@link #submit} describes. */
-    Result execute(Command command, boolean isWrite) {
-        Call call = enqueue(command, isWrite);
+    Result execute(PendingCall call) {
+        enqueue(call);
         try {
             return (call.future.isDone() ? call.future : checked(call.future)).get();
         } catch (ExecutionException e) {
@@ -137,20 +124,18 @@ final class SessionPipeline {
         } catch (InterruptedException e) {
             call.future.cancel(false);
             Thread.currentThread().interrupt();
-            throw failure(call, isWrite, "the caller was interrupted");
+            throw call.failure(call.isWrite, "the caller was interrupted");
         }
     }
 
-    private Call enqueue(Command command, boolean isWrite) {
-        Call call;
+    private void enqueue(PendingCall call) {
         synchronized (this) {
             // The clock is read under the lock, so that the calls are in the order of their deadlines.
-            call = new Call(command, isWrite, System.nanoTime() + timeoutNanos);
+            call.deadline = System.nanoTime() + timeoutNanos;
             unsent.add(call);
             setTimer(timeoutNanos);
         }
         advance();
-        return call;
     }
 
     private void setTimer(long delayNanos) {
@@ -177,7 +162,7 @@ final class SessionPipeline {
     }
 
     private void expireSent(long now, List<Runnable> completions) {
-        for (Call call : sent) {
+        for (PendingCall call : sent) {
             if (!call.isExpired && now - call.deadline >= 0) {
                 call.mayBeExecuted |= call.isWrite && call.answer == null;
                 expire(call, completions);
@@ -186,13 +171,13 @@ final class SessionPipeline {
     }
 
     private void expireUnsent(long now, List<Runnable> completions) {
-        for (Call call = unsent.peek(); call != null && now - call.deadline >= 0; call = unsent.peek()) {
+        for (PendingCall call = unsent.peek(); call != null && now - call.deadline >= 0; call = unsent.peek()) {
             expire(unsent.remove(), completions);
             lastCompleted = Math.max(lastCompleted, call.number);
         }
     }
 
-    private void expire(Call call, List<Runnable> completions) {
+    private void expire(PendingCall call, List<Runnable> completions) {
         Answer answer = call.answer;
         call.isExpired = true;
         if (call.isWrite && answer != null && isResult(answer)) {
@@ -241,8 +226,8 @@ final class SessionPipeline {
     }
 
     private void completeAnswered(List<Runnable> completions) {
-        for (Call head = sent.peek(); head != null && head.answer != null; head = sent.peek()) {
-            Call call = head;
+        for (PendingCall head = sent.peek(); head != null && head.answer != null; head = sent.peek()) {
+            PendingCall call = head;
             Answer answer = head.answer;
             if (!isResult(answer)) {
                 if (inFlight == 0) {
@@ -272,15 +257,19 @@ final class SessionPipeline {
         boolean isSessionEnded =
                 error(failure).startsWith("NOSESSION ") || ReservedErrors.isMissingGroup(error(failure));
         while (!sent.isEmpty()) {
-            Call call = sent.removeLast();
+            PendingCall call = sent.removeLast();
             Answer answer = call.answer;
             // A read is repeated even if it has a result, because it has not seen the writes that are repeated.
             if (!call.isWrite || answer == null || !isResult(answer)) {
                 call.answer = null;
+                if (call.observed != null) {
+                    call.observed.onRetryPlanned(error(failure));
+                }
             }
             unsent.addFirst(call);
         }
         if (isSessionEnded) {
+            isChecked = false;
             session = 0;
             lastNumber = 0;
             lastCompleted = 0;
@@ -296,13 +285,11 @@ final class SessionPipeline {
     /** Gives up the oldest calls if their callers have left or a retry is useless, and delays the next attempt. */
     private void backOff(Answer failure, long sentAt, List<Runnable> completions) {
         String reason = error(failure);
-        // The client of a leader task is as good as closed once its term has ended.
-        boolean isClosed = (reason.startsWith("CLUSTERDOWN the client ") && reason.contains(" is closed"))
-                || reason.startsWith("CLUSTERDOWN this node no longer leads ");
+        boolean isClosed = ReservedErrors.isClientClosed(reason);
         boolean isGroupMissing = ReservedErrors.isMissingGroup(reason);
         boolean isHopeless = isClosed || reason.startsWith("OOM ");
         lastFailure = isGroupMissing ? "" : reason;
-        for (Call call = unsent.peek(); call != null && call.answer == null; call = unsent.peek()) {
+        for (PendingCall call = unsent.peek(); call != null && call.answer == null; call = unsent.peek()) {
             // The group may have been created for a call that began after the failed attempt.
             boolean lacksGroup = isGroupMissing && call.deadline - timeoutNanos - sentAt <= 0;
             if (!isHopeless && !lacksGroup && !call.future.isDone()) {
@@ -331,39 +318,27 @@ final class SessionPipeline {
         advance();
     }
 
-    private static boolean giveUp(Call call, String reason, List<Runnable> completions) {
-        RuntimeException failure = failure(call, call.mayBeExecuted, reason);
+    private static boolean giveUp(PendingCall call, String reason, List<Runnable> completions) {
+        RuntimeException failure = call.failure(call.mayBeExecuted, reason);
         return completions.add(() -> call.future.completeExceptionally(failure));
     }
 
-    private static RuntimeException failure(Call call, boolean mayBeExecuted, String reason) {
-        if (!mayBeExecuted && ReservedErrors.isMissingGroup(reason)) {
-            return new CommandException(reason);
-        }
-        String name = call.command.name();
-        return mayBeExecuted
-                ? new HuckException.OutcomeUnknown("UNKNOWN '" + name + "' may have been executed once: " + reason)
-                : new HuckException.Busy("BUSY '" + name + "' was not executed: "
-                        // A read has no effect, whatever became of its last attempt.
-                        + reason.replaceFirst("^UNKNOWN (.*?)(: the command may have been executed.*)?$", "$1"));
-    }
-
     private void planAttempts(List<Runnable> attempts) {
-        Call head = sent.peek();
+        PendingCall head = sent.peek();
         if (isPaused || isOpening || (head != null && head.answer != null)) {
             return;
         }
-        for (Call next = unsent.peek(); next != null && sent.size() < MAX_IN_FLIGHT; next = unsent.peek()) {
-            Call call = next;
+        for (PendingCall next = unsent.peek(); next != null && sent.size() < MAX_IN_FLIGHT; next = unsent.peek()) {
+            PendingCall call = next;
             if (call.answer != null) {
                 sent.add(unsent.remove());
                 // The write has its result from an earlier attempt. The empty step makes the caller look at it.
                 attempts.add(() -> {});
-            } else if (call.isWrite && session == 0) {
+            } else if (!isChecked || (call.isWrite && session == 0)) {
                 if (sent.isEmpty()) {
                     isOpening = true;
                     openSentAt = System.nanoTime();
-                    attempts.add(() -> ask(OPEN, this::onOpenAnswered));
+                    attempts.add(isChecked ? this::openSession : this::checkInterface);
                 }
                 return;
             } else {
@@ -371,32 +346,29 @@ final class SessionPipeline {
                 inFlight++;
                 call.sentAt = System.nanoTime();
                 Command command = call.isWrite ? inSession(call) : call.command;
-                attempts.add(() -> ask(command, answer -> onAnswered(call, answer)));
+                attempts.add(() -> send(call, command));
             }
         }
     }
 
-    private Command inSession(Call call) {
+    private Command inSession(PendingCall call) {
         if (call.number == 0) {
             call.number = ++lastNumber;
         }
-        Object[] words = new Object[6 + call.command.count()];
-        words[0] = "SESSION";
-        words[1] = "DO";
-        words[2] = session;
-        words[3] = call.number;
-        words[4] = lastCompleted + 1;
-        words[5] = call.command.name();
-        for (int i = 0; i < call.command.count(); i++) {
-            words[6 + i] = call.command.bytes(i);
-        }
-        return Command.of("RAFT", words);
+        return call.inSession(session, lastCompleted + 1);
     }
 
-    private void ask(Command command, Consumer<Answer> action) {
+    private void send(PendingCall call, Command command) {
+        if (call.observed != null) {
+            call.observed.onSent();
+        }
+        ask(command, call.readOptions, answer -> onAnswered(call, answer));
+    }
+
+    private void ask(Command command, @Nullable ReadOptions options, Consumer<Answer> action) {
         CompletionStage<Answer> stage;
         try {
-            stage = client.ask(command);
+            stage = options == null ? client.ask(command) : client.ask(options, command);
         } catch (RuntimeException e) {
             stage = CompletableFuture.failedStage(e);
         }
@@ -407,7 +379,10 @@ final class SessionPipeline {
                 failure == null ? answer : new Answer(new Result.Error("UNKNOWN " + failure), Outcome.UNKNOWN)));
     }
 
-    private void onAnswered(Call call, Answer answer) {
+    private void onAnswered(PendingCall call, Answer answer) {
+        if (call.observed != null && isResult(answer)) {
+            call.observed.onReply();
+        }
         synchronized (this) {
             inFlight--;
             call.answer = answer;
@@ -416,27 +391,57 @@ final class SessionPipeline {
         advance();
     }
 
-    private void onOpenAnswered(Answer answer) {
+    private void checkInterface() {
+        ask(
+                InterfaceDescription.REQUEST,
+                null,
+                answer -> onOpeningAnswered(
+                        isResult(answer)
+                                ? runCheck(answer.result())
+                                : completions -> backOff(answer, openSentAt, completions)));
+    }
+
+    private Consumer<List<Runnable>> runCheck(Result description) {
+        try {
+            check.accept(description);
+            return completions -> {
+                isChecked = true;
+                lastFailure = "";
+            };
+        } catch (RuntimeException refusal) {
+            return completions -> unsent.removeIf(
+                    call -> call.answer == null && completions.add(() -> call.future.completeExceptionally(refusal)));
+        }
+    }
+
+    private void openSession() {
+        ask(OPEN, null, answer -> onOpeningAnswered(completions -> onSessionAnswered(answer, completions)));
+    }
+
+    private void onOpeningAnswered(Consumer<List<Runnable>> end) {
         synchronized (this) {
-            openAnswer = answer;
+            openingEnd = end;
         }
         advance();
     }
 
     private void completeOpening(List<Runnable> completions) {
-        Answer answer = openAnswer;
-        if (answer == null) {
-            return;
+        Consumer<List<Runnable>> end = openingEnd;
+        if (end != null) {
+            openingEnd = null;
+            isOpening = false;
+            end.accept(completions);
         }
-        openAnswer = null;
-        isOpening = false;
+    }
+
+    private void onSessionAnswered(Answer answer, List<Runnable> completions) {
         if (answer.result() instanceof Result.Int id) {
             session = id.value();
             lastFailure = "";
             backoffMillis = 0;
         } else if (answer.outcome() == Outcome.ANSWERED) {
             // An error such as NOAUTH is the result of the write that needs the session.
-            Call call = unsent.peek();
+            PendingCall call = unsent.peek();
             if (call != null && call.isWrite && call.answer == null) {
                 unsent.remove();
                 completions.add(() -> call.future.complete(answer.result()));

@@ -31,11 +31,14 @@ class SessionPipelineTest {
     private record Attempt(String words, CompletableFuture<Answer> answer) {}
 
     private final BlockingQueue<Attempt> attempts = new LinkedBlockingQueue<>();
-    private SessionPipeline pipeline = new SessionPipeline(new ScriptedClient(), Duration.ofDays(1));
+    private SessionPipeline pipeline = new SessionPipeline(new ScriptedClient(), Duration.ofDays(1), description -> {});
 
     private final class ScriptedClient implements Client {
         @Override
         public CompletionStage<Result> send(Command command) {
+            if (command.name().equals(InterfaceDescription.REQUEST.name())) {
+                return CompletableFuture.completedFuture(new Result.Nil());
+            }
             String words = IntStream.range(0, command.count())
                     .mapToObj(i -> " " + command.string(i))
                     .collect(Collectors.joining("", command.name(), ""));
@@ -72,8 +75,12 @@ class SessionPipelineTest {
         answer(expected, new Result.Error(error));
     }
 
+    private static PendingCall call(String name, boolean isWrite) {
+        return new PendingCall(Command.of(name), isWrite, CallOptions.NONE, null);
+    }
+
     private CompletableFuture<Result> write(String name) {
-        return pipeline.submit(Command.of(name), true);
+        return pipeline.submit(call(name, true));
     }
 
     private static void assertFails(Class<? extends RuntimeException> expected, CompletableFuture<Result> call) {
@@ -85,7 +92,7 @@ class SessionPipelineTest {
     void retriesKeepTheirNumbersAndAReadBehindThemIsRepeated() throws InterruptedException {
         CompletableFuture<Result> first = write("a");
         CompletableFuture<Result> second = write("b");
-        CompletableFuture<Result> read = pipeline.submit(Command.of("get"), false);
+        CompletableFuture<Result> read = pipeline.submit(call("get", false));
         answer("OPEN", 7);
         answer("DO 7 1 1 a", "UNKNOWN the leader changed");
         answer("DO 7 2 1 b", "GAP session 7 waits for number 1");
@@ -128,12 +135,12 @@ class SessionPipelineTest {
 
     @Test
     void timeoutSaysWhetherTheWriteMayBeExecutedAndLaterWritesSkipItsNumber() throws InterruptedException {
-        pipeline = new SessionPipeline(new ScriptedClient(), Duration.ofMillis(500));
+        pipeline = new SessionPipeline(new ScriptedClient(), Duration.ofMillis(500), description -> {});
         assertFails(HuckException.Busy.class, write("unsent"));
         answer("OPEN", 7);
 
         CompletableFuture<Result> unknown = write("a");
-        CompletableFuture<Result> read = pipeline.submit(Command.of("get"), false);
+        CompletableFuture<Result> read = pipeline.submit(call("get", false));
         assertFails(HuckException.OutcomeUnknown.class, unknown);
         assertFails(HuckException.Busy.class, read);
         answer("DO 7 1 1 a", "UNKNOWN the leader changed");
@@ -147,8 +154,8 @@ class SessionPipelineTest {
 
     @Test
     void readThatTimesOutIsNotReportedAsPossiblyExecuted() throws InterruptedException {
-        pipeline = new SessionPipeline(new ScriptedClient(), Duration.ofSeconds(1));
-        CompletableFuture<Result> read = pipeline.submit(Command.of("get"), false);
+        pipeline = new SessionPipeline(new ScriptedClient(), Duration.ofSeconds(1), description -> {});
+        CompletableFuture<Result> read = pipeline.submit(call("get", false));
         answer("get", "UNKNOWN no quorum: the command may have been executed");
         Throwable failure = assertThrows(CompletionException.class, read::join).getCause();
         assertEquals("BUSY 'get' was not executed: no quorum", failure.getMessage());
@@ -182,7 +189,7 @@ class SessionPipelineTest {
     @Test
     void interruptedWriteIsNotRetried() throws InterruptedException {
         Thread.currentThread().interrupt();
-        assertThrows(HuckException.OutcomeUnknown.class, () -> pipeline.execute(Command.of("a"), true));
+        assertThrows(HuckException.OutcomeUnknown.class, () -> pipeline.execute(call("a", true)));
         assertTrue(Thread.interrupted());
         answer("OPEN", 7);
         answer("DO 7 1 1 a", "CLUSTERDOWN no leader");

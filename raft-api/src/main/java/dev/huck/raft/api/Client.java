@@ -69,6 +69,17 @@ public interface Client extends AutoCloseable {
     }
 
     /**
+     * Like {@link #ask(Command)}, with read options, which apply if the command is a read.
+     *
+     * @param options the read options for this command only
+     * @param command the command
+     * @return a stage that is completed with the answer, and never exceptionally
+     */
+    default CompletionStage<Answer> ask(ReadOptions options, Command command) {
+        return send(options, command).thenApply(Answer::of);
+    }
+
+    /**
      * Returns a proxy for a typed service: an interface whose methods are marked {@link Write} or {@link Read}, and
      * which the nodes serve with {@code Machines.of}. Needs the artifact {@code dev.huck:raft-json}.
      *
@@ -78,7 +89,10 @@ public interface Client extends AutoCloseable {
      *
      * <p>A call fails with the exceptions that its method declares, with a {@link CommandException} for any other error
      * reply, with {@link HuckException.Busy} if it was not executed within 30 seconds, or with
-     * {@link HuckException.OutcomeUnknown} if it is a write that may have been executed once.
+     * {@link HuckException.OutcomeUnknown} if it is a write that may have been executed once. If the interface
+     * contradicts the one that the cluster serves, each call fails with {@link IllegalStateException}, and is not executed.
+     *
+     * <p>{@code dev.huck.json.Calls} gives a call a consistency level or an idempotency key.
      *
      * @param service the service's interface
      * @param <T> the service's interface

@@ -46,11 +46,16 @@ final class LeaderFollowingClient implements Client {
 
     @Override
     public CompletionStage<Answer> ask(Command command) {
+        return ask(ReadOptions.DEFAULT, command);
+    }
+
+    @Override
+    public CompletionStage<Answer> ask(ReadOptions options, Command command) {
         Client open = connect();
         // A refusal may say that the node's client is closed, but this client can go on with the next leader.
         return open == null
                 ? CompletableFuture.completedFuture(NO_LEADER)
-                : open.ask(command).thenApply(answer -> isClusterDown(answer) ? NO_LEADER : answer);
+                : open.ask(options, command).thenApply(answer -> isClusterDown(answer) ? NO_LEADER : answer);
     }
 
     private static boolean isClusterDown(Answer answer) {
@@ -66,8 +71,7 @@ final class LeaderFollowingClient implements Client {
 
     @Override
     public CompletionStage<Result> send(ReadOptions options, Command command) {
-        Client open = connect();
-        return open == null ? CompletableFuture.completedFuture(NO_LEADER.result()) : open.send(options, command);
+        return ask(options, command).thenApply(Answer::result);
     }
 
     @Override

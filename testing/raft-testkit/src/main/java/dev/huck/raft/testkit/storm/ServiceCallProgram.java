@@ -176,7 +176,13 @@ final class ServiceCallProgram<T> implements StormProgram {
 
         @Override
         public CompletionStage<Result> send(ReadOptions options, Command command) {
-            throw new UnsupportedOperationException("a proxy sends no read options");
+            return send(command);
+        }
+
+        /** Ignores the options, because the storm chooses how its connections read. */
+        @Override
+        public CompletionStage<Answer> ask(ReadOptions options, Command command) {
+            return ask(command);
         }
 
         @Override

@@ -226,7 +226,13 @@ public final class ConnectionPrincipal {
     private @Nullable AclDenial check(@Nullable CommandSpec spec, Command command, AclScope scope) {
         Rights rights = rights();
         AclUser present = rights.user();
-        return rights.areUnlimited() || present == null ? null : present.check(spec, command, scope);
+        if (rights.areUnlimited() || present == null) {
+            return null;
+        }
+        AclDenial denial = present.check(spec, command, scope);
+        return denial != null && spec != null && spec.flags().contains("any_user") && present.mayUseGroup(group)
+                ? null
+                : denial;
     }
 
     /** Whether the connection's user has been deleted. */

@@ -21,6 +21,7 @@ public final class CommandInfoReply {
             "may_grow",
             "no_resend",
             "in_session",
+            "any_user",
             "may_replicate",
             "never_queued",
             "patterns_only",

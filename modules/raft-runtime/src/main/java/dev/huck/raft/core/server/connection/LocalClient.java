@@ -170,7 +170,12 @@ public final class LocalClient implements InternalClient, ForwardingAware {
 
     @Override
     public CompletionStage<Answer> ask(Command command) {
-        return submit(command, ReadOptions.DEFAULT, Function.identity());
+        return ask(ReadOptions.DEFAULT, command);
+    }
+
+    @Override
+    public CompletionStage<Answer> ask(ReadOptions options, Command command) {
+        return submit(command, options, Function.identity());
     }
 
     /** @param options null for an internal write */
