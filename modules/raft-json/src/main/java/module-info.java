@@ -9,6 +9,9 @@ module dev.huck.json {
     requires com.fasterxml.jackson.datatype.jsr310;
     requires jdk.unsupported;
     requires org.slf4j;
+    requires static kotlin.reflect;
+    requires static kotlin.stdlib;
+    requires static kotlinx.coroutines.core;
     requires static org.jspecify;
 
     exports dev.huck.json;

@@ -109,6 +109,10 @@ final class AddedFields {
         if (versioned.contains(field) && SinceModule.since(field) <= version && !SinceModule.isUnused(field, value)) {
             return true;
         }
+        KotlinConstructor primary = owner == state ? null : KotlinClassModule.FOR_STATE.constructorOf(owner.getClass());
+        if (primary != null && primary.hasDefault(field)) {
+            return !primary.isDefault(owner, field);
+        }
         InitialValues initial = owner == state
                 ? ofState
                 : ofClasses.computeIfAbsent(owner.getClass(), type -> InitialValues.ofClass(json, type));

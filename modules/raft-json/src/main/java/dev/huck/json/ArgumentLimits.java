@@ -69,7 +69,7 @@ final class ArgumentLimits {
         if (type.isContainerType()) {
             return checkContainer(type, value);
         }
-        if (raw.isRecord() && value.isObject()) {
+        if (ServiceTypes.isRecord(raw) && value.isObject()) {
             return checkRecord(type, value);
         }
         if (raw != String.class && !value.isNull()) {
@@ -90,7 +90,22 @@ final class ArgumentLimits {
                 collisions = Math.max(collisions, check(ServiceTypes.typeOf(field, type), component.getValue()));
             }
         }
+        checkNonNull(type.getRawClass(), value);
         return collisions;
+    }
+
+    /** Jackson would give a Kotlin property zero or null, although its type allows no missing value. */
+    private static void checkNonNull(Class<?> type, JsonNode object) {
+        for (Field field : KotlinClass.of(type).nonNullFields()) {
+            JsonNode value = object.path(object.has(field.getName()) ? field.getName() : StoredNames.of(field));
+            if (value.isNull()
+                    || (value.isMissingNode()
+                            && SinceModule.since(field) == 1
+                            && KotlinClass.defaultSource(type, field) == null)) {
+                throw new IllegalArgumentException(
+                        "it needs a value for " + type.getSimpleName() + "." + field.getName());
+            }
+        }
     }
 
     private static int checkContainer(JavaType type, JsonNode value) throws IOException {

@@ -75,7 +75,9 @@ final class DeterministicIterationOrder {
         return !(container instanceof Set<?> set)
                 || set instanceof EnumSet
                 || set instanceof CopyOnWriteArraySet
-                || set.spliterator().hasCharacteristics(Spliterator.ORDERED);
+                || set.spliterator().hasCharacteristics(Spliterator.ORDERED)
+                // Kotlin's buildSet and buildMap keep the order of insertion, but their spliterators do not say so.
+                || set.getClass().getName().startsWith("kotlin.collections.builders.");
     }
 
     /**

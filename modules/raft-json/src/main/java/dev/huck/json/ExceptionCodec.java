@@ -119,8 +119,16 @@ final class ExceptionCodec {
 
     /** Returns the error reply that the given version of the service sends. */
     String encode(Throwable thrown, int version) {
+        return encode(thrown, version, new LinkedHashMap<>());
+    }
+
+    /** Returns an error reply that also names the class, for a caller whose interface does not declare that class. */
+    String encodeWithType(Throwable thrown) {
+        return encode(thrown, Integer.MAX_VALUE, new LinkedHashMap<>(Map.of(SealedInterfaces.TYPE, type.getName())));
+    }
+
+    private String encode(Throwable thrown, int version, Map<String, @Nullable Object> values) {
         StringBuilder error = new StringBuilder(code);
-        Map<String, @Nullable Object> values = new LinkedHashMap<>();
         String message = WITH_UNRELIABLE_MESSAGE.contains(thrown.getClass()) ? null : thrown.getMessage();
         try {
             for (Field field : fields.keySet()) {

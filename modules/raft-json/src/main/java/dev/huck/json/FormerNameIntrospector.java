@@ -65,8 +65,13 @@ final class FormerNameIntrospector extends AnnotationIntrospectorPair {
         return aliases;
     }
 
-    /** Returns the field that a parameter of a record's canonical constructor fills; null for other parameters. */
+    /** Returns the field that a parameter of a canonical or primary constructor fills; null for other parameters. */
     private static @Nullable Field component(AnnotatedParameter parameter) {
+        KotlinConstructor primary =
+                KotlinClass.of(parameter.getDeclaringClass()).constructor();
+        if (primary != null && primary.declared().equals(parameter.getMember())) {
+            return primary.fields().get(parameter.getIndex());
+        }
         RecordComponent[] components = parameter.getDeclaringClass().getRecordComponents();
         if (components == null || components.length != parameter.getOwner().getParameterCount()) {
             return null;

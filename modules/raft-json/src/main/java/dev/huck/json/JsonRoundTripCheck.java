@@ -62,6 +62,7 @@ final class JsonRoundTripCheck {
      * @throws JsonMappingException if objects of one of these types could be written but not read back
      */
     static void checkTypes(JsonMapper json, Object state) throws JsonMappingException {
+        refuseKotlinObject(state.getClass());
         JsonRoundTripCheck check = new JsonRoundTripCheck(json);
         JavaType owner = json.constructType(state.getClass());
         for (Map.Entry<String, AnnotatedMember> field : fields(json, owner).entrySet()) {
@@ -78,6 +79,15 @@ final class JsonRoundTripCheck {
             } else {
                 check.check(type, name);
             }
+        }
+    }
+
+    /** The properties of a Kotlin object are static, so no snapshot would contain them. */
+    private static void refuseKotlinObject(Class<?> type) throws JsonMappingException {
+        if (KotlinClass.instanceField(type) != null && StoredNames.fields(type).isEmpty()) {
+            throw new JsonMappingException(
+                    null,
+                    type.getSimpleName() + " is a Kotlin object, whose properties can't be saved: make it a class");
         }
     }
 
@@ -109,6 +119,9 @@ final class JsonRoundTripCheck {
         if (type.isJavaLangObject()) {
             throw notReadable(field, "declare the class of what it contains, not Object; " + StateErrors.IF_NOT_DATA);
         }
+        if (type.getRawClass().getName().equals("kotlin.Lazy")) {
+            throw notReadable(field, "mark the lazy property @delegate:Transient, or give it a getter instead");
+        }
         if (SealedTypeIntrospector.addsTypeIds(json, type)) {
             checkImplementations(type, field);
             return;
@@ -129,6 +142,14 @@ final class JsonRoundTripCheck {
         if (type.getContentType() != null) {
             check(type.getContentType(), field);
         } else if (reader instanceof BeanDeserializerBase bean) {
+            String problem = KotlinClass.of(type.getRawClass()).problem();
+            // Jackson would create a copy of an object, which is not equal to that object.
+            if (problem != null
+                    && (!bean.getValueInstantiator().canInstantiate()
+                            || (KotlinClass.instanceField(type.getRawClass()) != null
+                                    && StoredNames.fields(type.getRawClass()).isEmpty()))) {
+                throw notReadable(field, type.getRawClass().getSimpleName() + " can't be created, because " + problem);
+            }
             if (!bean.getValueInstantiator().canInstantiate()) {
                 throw notReadable(
                         field,

@@ -50,6 +50,7 @@ final class JsonStateCodec {
                     new Jdk8Module(),
                     new RecordKeyModule(),
                     new JsonTreeModule(),
+                    KotlinClassModule.FOR_STATE,
                     SinceModule.NEWEST)
             // The earlier module's serializers run first, so the index gets a set itself and not its sorted copy.
             .addModules(new RestoreHintModule(), new DeterministicOrderModule(), new LosslessReadModule())

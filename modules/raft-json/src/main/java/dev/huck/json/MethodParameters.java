@@ -19,31 +19,47 @@ import org.jspecify.annotations.Nullable;
 
 /** The parameters of one method of a typed service. Converts the method's arguments to those of a command, and back. */
 final class MethodParameters {
+    /** Stands for null in a nullable Kotlin parameter. No text or number looks so, because this is not UTF-8. */
+    private static final byte[] NULL = {(byte) 0xff, 'n', 'u', 'l', 'l'};
+
     private final String javaName;
     private final String commandName;
     private final Parameter[] declared;
     private final ValueCodec[] codecs;
     private final int[] since;
     private final Arity arity;
+    private final @Nullable KotlinFunction kotlin;
 
     /** Checks the parameters, and throws {@link IllegalArgumentException} if one can't be supported. */
     MethodParameters(Method method, String commandName, List<JavaType> types) {
         this.javaName = method.getName();
         this.commandName = commandName;
-        this.declared = method.getParameters();
-        this.codecs = types.stream().map(ValueCodec::new).toArray(ValueCodec[]::new);
+        this.kotlin = KotlinFunction.of(method);
+        // The last parameter of a suspend function is its continuation.
+        this.declared = Arrays.copyOf(
+                method.getParameters(),
+                kotlin == null ? types.size() : kotlin.arguments().size());
+        this.codecs = types.stream().limit(declared.length).map(ValueCodec::new).toArray(ValueCodec[]::new);
         this.since = Arrays.stream(declared).mapToInt(SinceModule::since).toArray();
         int required = codecs.length;
-        while (required > 0 && codecs[required - 1].isOptional()) {
+        while (required > 0 && (codecs[required - 1].isOptional() || isNullable(required - 1))) {
             required--;
         }
         this.arity = Arity.arity(required, codecs.length);
         for (int i = 0; i < since.length; i++) {
             if ((since[i] > 1 && i < required) || (i > 0 && since[i] < since[i - 1])) {
-                throw new IllegalArgumentException(
-                        "older calls lack a parameter with @Since, so it must be an Optional after all older parameters");
+                throw new IllegalArgumentException("older calls lack a parameter with @Since, so it must be "
+                        + (kotlin == null ? "an Optional" : "nullable, and come") + " after all older parameters");
             }
         }
+    }
+
+    private boolean isNullable(int position) {
+        return kotlin != null && kotlin.arguments().get(position).isNullable() && !codecs[position].isOptional();
+    }
+
+    private boolean isNull(Command command, int position) {
+        return isNullable(position) && Arrays.equals(command.bytes(position), NULL);
     }
 
     Arity arity() {
@@ -63,30 +79,44 @@ final class MethodParameters {
     }
 
     private String name(int position) {
+        if (kotlin != null) {
+            return kotlin.arguments().get(position).name();
+        }
         return declared[position].isNamePresent() ? declared[position].getName() : "argument" + (position + 1);
     }
 
     List<Part> describeIn(ServiceSchema schema) {
         return IntStream.range(0, codecs.length)
-                .mapToObj(i ->
-                        new Part(declared[i].isNamePresent() ? name(i) : "", schema.add(codecs[i].type()), since[i]))
+                .mapToObj(i -> new Part(
+                        kotlin != null || declared[i].isNamePresent() ? name(i) : "", typeKey(i, schema), since[i]))
                 .toList();
     }
 
-    /** Returns the command for a call. Added parameters that are empty are left out, so that older nodes accept it. */
+    private String typeKey(int position, ServiceSchema schema) {
+        String key = schema.add(codecs[position].type());
+        return kotlin == null ? key : Nullability.mark(schema, key, isNullable(position));
+    }
+
+    /** Returns the command for a call. Last nulls and empty added parameters are left out, so that older nodes accept it. */
     Command toCommand(@Nullable Object[] arguments) {
         int count = codecs.length;
-        while (count > 0 && since[count - 1] > 1 && Optional.empty().equals(arguments[count - 1])) {
+        while (count > 0 && isLeftOut(count - 1, arguments[count - 1])) {
             count--;
         }
         Object[] words = new Object[count];
         for (int i = 0; i < count; i++) {
             Object argument = arguments[i];
+            if (argument == null && isNullable(i)) {
+                words[i] = NULL.clone();
+                continue;
+            }
             if (argument == null) {
-                throw new NullPointerException("'" + name(i) + "' of " + javaName
-                        + " is null: declare it as an Optional if it may be missing");
+                throw new NullPointerException("'" + name(i) + "' of " + javaName + " is null: " + adviceForNull(i));
             }
             try {
+                if (isNullable(i) && argument instanceof byte[] bytes && Arrays.equals(bytes, NULL)) {
+                    throw new IllegalArgumentException("these five bytes stand for null: put them into a data class");
+                }
                 words[i] = codecs[i].toArgument(argument);
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException(
@@ -94,6 +124,20 @@ final class MethodParameters {
             }
         }
         return Command.of(commandName, words);
+    }
+
+    private boolean isLeftOut(int position, @Nullable Object argument) {
+        return argument == null
+                ? isNullable(position)
+                : since[position] > 1 && Optional.empty().equals(argument);
+    }
+
+    private String adviceForNull(int position) {
+        return !KotlinClass.HAS_REFLECTION
+                        && KotlinClass.isKotlin(
+                                declared[position].getDeclaringExecutable().getDeclaringClass())
+                ? KotlinClass.ADD_REFLECTION
+                : "declare it as an Optional if it may be missing";
     }
 
     /** Checks a command that is being routed. The error names the parameter. */
@@ -104,6 +148,9 @@ final class MethodParameters {
                             + (command.name().toUpperCase(Locale.ROOT) + " " + String.join(" ", syntax())).strip());
         }
         for (int i = 0; i < command.count(); i++) {
+            if (isNull(command, i)) {
+                continue;
+            }
             try {
                 codecs[i].checkArgument(command, i);
                 if (isWrite && !codecs[i].acceptsAnything()) {
@@ -125,7 +172,7 @@ final class MethodParameters {
     Command storedForm(Command command) {
         Object[] words = command.name().equals(commandName) ? null : argumentsOf(command);
         for (int i = 0; i < command.count(); i++) {
-            byte[] stored = codecs[i].storedForm(command, i);
+            byte[] stored = isNull(command, i) ? null : codecs[i].storedForm(command, i);
             if (stored != null) {
                 words = words == null ? argumentsOf(command) : words;
                 words[i] = stored;
@@ -146,7 +193,7 @@ final class MethodParameters {
     long hash(Command command, Map<JavaType, StatePath> paths) throws IOException {
         long hash = 0;
         for (int i = 0; i < command.count(); i++) {
-            hash = Hashes.of(hash, codecs[i].hash(command, i, paths));
+            hash = Hashes.of(hash, isNull(command, i) ? 0 : codecs[i].hash(command, i, paths));
         }
         return hash;
     }
@@ -156,7 +203,9 @@ final class MethodParameters {
         Object[] arguments = withMissingArguments(command);
         for (int i = 0; i < command.count(); i++) {
             try {
-                arguments[i] = codecs[i].fromArgument(command, i);
+                if (!isNull(command, i)) {
+                    arguments[i] = codecs[i].fromArgument(command, i);
+                }
             } catch (IllegalArgumentException e) {
                 throw invalid(i, e);
             }
@@ -175,7 +224,9 @@ final class MethodParameters {
         Object[] arguments = withMissingArguments(command);
         for (int i = 0; i < command.count(); i++) {
             try {
-                arguments[i] = codecs[i].fromArgument(command, i);
+                if (!isNull(command, i)) {
+                    arguments[i] = codecs[i].fromArgument(command, i);
+                }
             } catch (IllegalArgumentException e) {
                 requireVersion(command, version, i + 1); // All programs must name the same argument.
                 String reason = String.valueOf(invalid(i, e).getMessage());
@@ -192,7 +243,11 @@ final class MethodParameters {
             throw CommandException.wrongNumberOfArguments(command);
         }
         Object[] arguments = new Object[codecs.length];
-        Arrays.fill(arguments, command.count(), arguments.length, Optional.empty());
+        for (int i = command.count(); i < arguments.length; i++) {
+            if (!isNullable(i)) {
+                arguments[i] = Optional.empty();
+            }
+        }
         return arguments;
     }
 
@@ -211,7 +266,7 @@ final class MethodParameters {
                             CommandException.wrongNumberOfArguments(command).getMessage()));
         }
         for (int i = 0; i < checkedArguments; i++) {
-            if (codecs[i].needsVersionAbove(version, command, i)) {
+            if (!isNull(command, i) && codecs[i].needsVersionAbove(version, command, i)) {
                 throw new CommandException(tooEarly(i, version));
             }
         }

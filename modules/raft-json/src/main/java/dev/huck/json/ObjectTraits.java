@@ -32,7 +32,8 @@ final class ObjectTraits {
             Date.class);
 
     /** No interface marks a read-only collection, but the JDK and the common libraries name them alike. */
-    private static final Pattern READ_ONLY = Pattern.compile("Immutable|Unmodifiable|Collections\\$(Empty|Singleton)");
+    private static final Pattern READ_ONLY = Pattern.compile("Immutable|Unmodifiable|Collections\\$(Empty|Singleton)"
+            + "|^kotlin\\.(collections\\.(Empty|builders\\.)|enums\\.)");
 
     private static final ClassValue<Boolean> HAS_IDENTITY = new ClassValue<>() {
         @Override

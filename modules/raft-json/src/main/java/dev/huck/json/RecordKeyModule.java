@@ -45,7 +45,7 @@ final class RecordKeyModule extends SimpleModule {
     }
 
     private static boolean handles(JavaType type) {
-        return type.isRecordType() || SealedTypeIntrospector.handles(type.getRawClass());
+        return ServiceTypes.isRecord(type.getRawClass()) || SealedTypeIntrospector.handles(type.getRawClass());
     }
 
     private static final class RecordKeyCodec extends KeyDeserializer {
@@ -68,15 +68,20 @@ final class RecordKeyModule extends SimpleModule {
             return new JsonSerializer<>() {
                 @Override
                 public void serialize(Object key, JsonGenerator out, SerializerProvider provider) throws IOException {
-                    if (out instanceof HashingGenerator hashing) {
+                    // Released builds hash a data class's text, if the class can be created from that text.
+                    if (out instanceof HashingGenerator hashing
+                            && !(KotlinClass.of(type.getRawClass()).isData() && keepsText(key))) {
                         hashing.writeRecordKey(key, provider);
                         return;
                     }
-                    boolean keepsText = fromString != null && key.equals(parseText(key.toString()));
                     out.writeFieldName(
-                            keepsText ? key.toString() : writer(provider).writeValueAsString(key));
+                            keepsText(key) ? key.toString() : writer(provider).writeValueAsString(key));
                 }
             };
+        }
+
+        private boolean keepsText(Object key) {
+            return fromString != null && key.equals(parseText(key.toString()));
         }
 
         private ObjectWriter writer(SerializerProvider provider) {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
 import com.fasterxml.jackson.databind.jsontype.TypeIdResolver;
-import java.util.Arrays;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -12,11 +11,9 @@ import org.jspecify.annotations.Nullable;
 final class RenamedSubclassHandler extends DeserializationProblemHandler {
     /** Returns the renamed classes that a type permits, directly or through other sealed types. */
     static Stream<Class<?>> renamedSubclasses(Class<?> type) {
-        return type.isSealed()
-                ? Arrays.stream(type.getPermittedSubclasses())
-                        .flatMap(each -> Stream.concat(
-                                Stream.<Class<?>>of(each).filter(StoredNames::isRenamed), renamedSubclasses(each)))
-                : Stream.empty();
+        return SealedInterfaces.permitted(type)
+                .flatMap(each -> Stream.concat(
+                        Stream.<Class<?>>of(each).filter(StoredNames::isRenamed), renamedSubclasses(each)));
     }
 
     @Override

@@ -114,7 +114,9 @@ final class RestoreHintDeserializer extends DelegatingDeserializer {
         }
         // A class with a creator chooses its subclasses itself.
         return _delegatee instanceof BeanDeserializer bean
-                && bean.getValueInstantiator().canCreateUsingDefault();
+                && (bean.getValueInstantiator().canCreateUsingDefault()
+                        || (original.getClass() != type.getRawClass()
+                                && KotlinClassModule.FOR_STATE.constructorOf(type.getRawClass()) != null));
     }
 
     private boolean isSubclass(Class<?> other) {

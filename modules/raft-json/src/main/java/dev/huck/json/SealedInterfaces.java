@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sealed interfaces among a typed service's values. They have the same JSON as in a state: a record is
+ * The sealed interfaces and Kotlin's sealed classes among a typed service's values. They have the same JSON as in a state: a record is
  * {@code {"@type":"Circle","radius":1}}, and an enum's constant is {@code ["Color","RED"]}.
  */
 final class SealedInterfaces {
@@ -32,7 +32,7 @@ final class SealedInterfaces {
     private static final ClassValue<List<Class<?>>> IMPLEMENTATIONS = new ClassValue<>() {
         @Override
         protected List<Class<?>> computeValue(Class<?> sealed) {
-            List<Class<?>> all = Arrays.stream(sealed.getPermittedSubclasses())
+            List<Class<?>> all = permitted(sealed)
                     .flatMap(each -> isSealed(each) ? get(each).stream() : Stream.<Class<?>>of(each))
                     .distinct()
                     .sorted(Comparator.comparing(each -> StoredNames.of(each)))
@@ -40,7 +40,8 @@ final class SealedInterfaces {
             StoredNames.requireDistinct(sealed, all, Class::getSimpleName);
             Set<String> names = new HashSet<>();
             for (Class<?> each : all) {
-                if (!each.isRecord() && !each.isEnum()) {
+                if (!ServiceTypes.isRecord(each) && !each.isEnum()) {
+                    ServiceTypes.refuseKotlinClass(each);
                     throw new IllegalArgumentException(sealed.getName() + " can't be sent, because it permits "
                             + each.getSimpleName() + ": permit only records, enums and sealed interfaces");
                 }
@@ -56,7 +57,16 @@ final class SealedInterfaces {
     private SealedInterfaces() {}
 
     static boolean isSealed(Class<?> type) {
-        return type.isInterface() && type.isSealed();
+        return (type.isInterface() && type.isSealed())
+                || (KotlinClass.HAS_REFLECTION
+                        && !KotlinClass.of(type).subclasses().isEmpty());
+    }
+
+    /** Returns the direct subclasses of a sealed type. The JVM does not know Kotlin's if the bytecode is older than 17. */
+    static Stream<Class<?>> permitted(Class<?> type) {
+        return type.isSealed()
+                ? Arrays.stream(type.getPermittedSubclasses())
+                : KotlinClass.of(type).subclasses().stream();
     }
 
     /**
@@ -70,7 +80,7 @@ final class SealedInterfaces {
 
     /** Returns the version that has added an implementation, or an interface that lies between the two. */
     static int since(Class<?> sealed, Class<?> implementation) {
-        return Arrays.stream(sealed.getPermittedSubclasses())
+        return permitted(sealed)
                 .filter(each -> each.isAssignableFrom(implementation))
                 .mapToInt(each -> Math.max(SinceModule.since(each), isSealed(each) ? since(each, implementation) : 1))
                 .min()

@@ -31,7 +31,7 @@ final class SealedTypeIntrospector extends JacksonAnnotationIntrospector {
     private interface ByName {}
 
     static boolean handles(Class<?> type) {
-        return type.isSealed()
+        return (type.isSealed() || SealedInterfaces.isSealed(type))
                 && Modifier.isAbstract(type.getModifiers())
                 && ObjectTraits.isTracked(type)
                 && !hasJacksonAnnotation(type)
@@ -40,14 +40,14 @@ final class SealedTypeIntrospector extends JacksonAnnotationIntrospector {
                         .noneMatch(SealedTypeIntrospector::hasJacksonAnnotation);
     }
 
-    private static boolean hasJacksonAnnotation(AnnotatedElement element) {
+    static boolean hasJacksonAnnotation(AnnotatedElement element) {
         return Arrays.stream(element.getAnnotations())
                 .anyMatch(annotation -> annotation.annotationType().isAnnotationPresent(JacksonAnnotation.class));
     }
 
     /** Returns the permitted subclasses, with each sealed abstract one replaced by its own. */
     static Stream<Class<?>> implementations(Class<?> sealed) {
-        return Arrays.stream(sealed.getPermittedSubclasses())
+        return SealedInterfaces.permitted(sealed)
                 .flatMap(each -> handles(each) ? implementations(each) : Stream.<Class<?>>of(each))
                 .distinct();
     }

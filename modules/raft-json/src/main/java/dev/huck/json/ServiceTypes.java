@@ -79,8 +79,9 @@ final class ServiceTypes {
         protected Map<String, Field> computeValue(Class<?> type) {
             Map<String, Field> byName = new HashMap<>();
             for (Field field : members(type)) {
-                byName.put(field.getName(), field);
-                byName.put(StoredNames.of(field), field);
+                // A Kotlin property that overrides another comes first.
+                byName.putIfAbsent(field.getName(), field);
+                byName.putIfAbsent(StoredNames.of(field), field);
             }
             return byName;
         }
@@ -90,6 +91,23 @@ final class ServiceTypes {
 
     static boolean isInteger(JavaType type) {
         return INTEGERS.contains(type.getRawClass());
+    }
+
+    /** Whether a class is sent as a record is: a record itself, or a Kotlin data class or object. */
+    static boolean isRecord(Class<?> type) {
+        return type.isRecord()
+                || (!ObjectTraits.isFromJdk(type)
+                        && (KotlinClass.of(type).isData()
+                                || KotlinClass.of(type).instance() != null));
+    }
+
+    /** Throws {@link IllegalArgumentException} with advice in Kotlin's terms, if a class that can't be sent is Kotlin's. */
+    static void refuseKotlinClass(Class<?> type) {
+        if (KotlinClass.isKotlin(type)) {
+            throw new IllegalArgumentException(type.getName() + " can't be sent: "
+                    + Objects.requireNonNullElse(
+                            KotlinClass.of(type).problem(), "use a data class, an object, an enum or a sealed class"));
+        }
     }
 
     /** Whether a type's JSON is a string, other than the Base64 of bytes. */
@@ -127,7 +145,8 @@ final class ServiceTypes {
             }
             return newest;
         }
-        if (!raw.isEnum() && !raw.isRecord()) {
+        if (!raw.isEnum() && !isRecord(raw)) {
+            refuseKotlinClass(raw);
             throw new IllegalArgumentException(
                     type.toCanonical() + " can't be sent: use primitives, String, java.time,"
                             + " enums, records, sealed interfaces, arrays, and List, Set, Map or Optional with their element types");
@@ -137,10 +156,25 @@ final class ServiceTypes {
         }
         int newest = 1;
         for (Field field : members(raw)) {
+            checkKotlinProperty(raw, field);
             int content = raw.isEnum() ? 1 : check(typeOf(field, type), seen);
             newest = Math.max(newest, Math.max(SinceModule.since(field), content));
         }
         return newest;
+    }
+
+    private static void checkKotlinProperty(Class<?> owner, Field field) {
+        String name = owner.getSimpleName() + "." + field.getName();
+        if (name.endsWith("$delegate") && KotlinClass.isKotlin(owner)) {
+            throw new IllegalArgumentException(name + " can't be sent: mark the property @delegate:Transient");
+        }
+        if (SinceModule.since(field) > 1
+                && !field.getType().isPrimitive()
+                && KotlinClass.of(owner).nonNullFields().contains(field)
+                && KotlinClass.defaultSource(owner, field) == null) {
+            throw new IllegalArgumentException(
+                    "older values lack " + name + ": give it a default value, or make it nullable");
+        }
     }
 
     static void requireOpen(Class<?> type) {
@@ -186,7 +220,7 @@ final class ServiceTypes {
         Stream<JavaType> parts;
         if (SealedInterfaces.isSealed(raw)) {
             parts = SealedInterfaces.implementations(raw).stream().map(each -> subtype(type, each));
-        } else if (raw.isRecord()) {
+        } else if (isRecord(raw)) {
             parts = members(raw).stream().map(field -> typeOf(field, type));
         } else {
             parts = Stream.of(type.getKeyType(), type.getContentType()).filter(Objects::nonNull);
@@ -230,7 +264,7 @@ final class ServiceTypes {
         } else if (raw.isEnum()) {
             Field constant = constant(raw, value);
             needed = constant == null ? ofUnknownPart : SinceModule.since(constant);
-        } else if (raw.isRecord()) {
+        } else if (isRecord(raw)) {
             for (Map.Entry<String, JsonNode> component : value.properties()) {
                 Field field = member(raw, component.getKey());
                 if (field != null) {

@@ -41,6 +41,11 @@ final class SinceModule extends SimpleModule {
     /** Returns the version that has added an element. */
     static int since(AnnotatedElement element) {
         Since since = element.getAnnotation(Since.class);
+        if (since == null && KotlinClass.HAS_REFLECTION && element instanceof Field field) {
+            KotlinConstructor primary =
+                    KotlinClass.of(field.getDeclaringClass()).constructor();
+            since = primary == null ? null : primary.parameterOf(field).getAnnotation(Since.class);
+        }
         if (since != null && since.value() < 1) {
             throw new IllegalArgumentException("@Since needs a version of 1 or more at " + element);
         }
@@ -61,7 +66,13 @@ final class SinceModule extends SimpleModule {
         return isEmpty
                 && Modifier.isFinal(field.getModifiers())
                 && !field.getDeclaringClass().isRecord()
+                && !isKotlinParameter(field)
                 && DeterministicIterationOrder.isOrdered(value);
+    }
+
+    private static boolean isKotlinParameter(Field field) {
+        KotlinConstructor primary = KotlinClass.of(field.getDeclaringClass()).constructor();
+        return primary != null && !primary.hasDefault(field);
     }
 
     @Override
@@ -115,7 +126,10 @@ final class SinceModule extends SimpleModule {
 
         private boolean isWritten(Object bean, JsonGenerator out, SerializerProvider provider) throws Exception {
             if (!(provider.getAttribute(AddedFields.class) instanceof AddedFields added)) {
-                return !isUnused(field, get(bean));
+                KotlinConstructor primary = KotlinClass.defaultSource(bean.getClass(), field);
+                return primary != null && KotlinClass.of(bean.getClass()).isData()
+                        ? !primary.isDefault(bean, field)
+                        : !isUnused(field, get(bean));
             }
             // A field that is unused on one replica must still be compared with the other replicas.
             return out instanceof HashingGenerator ? !added.isPending(field) : added.isSaved(bean, field, get(bean));

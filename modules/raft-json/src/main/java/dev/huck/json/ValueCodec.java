@@ -57,7 +57,7 @@ final class ValueCodec {
     private final JavaType type;
     private final Form form;
     private final int newestVersion;
-    private final boolean hasRenamedParts;
+    private final boolean needsStoredForm;
     private final boolean hasSealedParts;
     private final ObjectReader argumentReader;
     private final ObjectReader resultReader;
@@ -67,7 +67,10 @@ final class ValueCodec {
     ValueCodec(JavaType type) {
         this.type = type;
         newestVersion = ServiceTypes.check(type);
-        hasRenamedParts = ServiceTypes.contains(type, ServiceTypes::hasRenamedPart);
+        needsStoredForm = ServiceTypes.contains(
+                type,
+                part -> ServiceTypes.hasRenamedPart(part)
+                        || !StoredForm.loggedDefaults(part).isEmpty());
         hasSealedParts = ServiceTypes.contains(type, SealedInterfaces::isSealed);
         form = form(type);
         argumentReader = JSON.readerFor(type);
@@ -116,7 +119,7 @@ final class ValueCodec {
                 .visibility(PropertyAccessor.SETTER, Visibility.NONE)
                 .visibility(PropertyAccessor.FIELD, Visibility.ANY)
                 .addModules(new JavaTimeModule(), new Jdk8Module(), new DeterministicOrderModule())
-                .addModule(new SinceModule(version))
+                .addModules(new SinceModule(version), KotlinClassModule.FOR_VALUES)
                 .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
                 .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
                 .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS, SerializationFeature.FAIL_ON_EMPTY_BEANS)
@@ -229,7 +232,7 @@ final class ValueCodec {
      * @throws IllegalArgumentException if the argument is invalid; the message says why
      */
     byte @Nullable [] storedForm(Command command, int position) {
-        if (!hasRenamedParts) {
+        if (!needsStoredForm) {
             return null;
         }
         try {
