@@ -42,6 +42,12 @@ final class ServiceInvocationHandler implements InvocationHandler {
 
     @Override
     public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] given) throws Throwable {
+        return KotlinClass.isKotlin(method.getDeclaringClass())
+                ? KotlinCalls.invoke(this::dispatch, service.find(method) != null, proxy, method, given)
+                : dispatch(proxy, method, given);
+    }
+
+    private @Nullable Object dispatch(Object proxy, Method method, Object @Nullable [] given) throws Throwable {
         Object[] arguments = given == null ? NO_ARGUMENTS : given;
         ServiceMethod remote = service.find(method);
         if (remote == null) {
