@@ -116,6 +116,7 @@
     <logback.version>1.6.8</logback.version>
     <luajava.version>4.0.2</luajava.version>
     <micrometer.version>1.18.0</micrometer.version>
+    <micrometer-tracing.version>1.8.0</micrometer-tracing.version>
     <netty.version>4.2.21.Final</netty.version>
     <pcollections.version>4.0.2</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
@@ -192,6 +193,11 @@
         <version>${micrometer.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-tracing-bridge-brave</artifactId>
+        <version>${micrometer-tracing.version}</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
