@@ -51,7 +51,7 @@ final class ServiceInvocationHandler implements InvocationHandler {
         Object[] arguments = given == null ? NO_ARGUMENTS : given;
         ServiceMethod remote = service.find(method);
         if (remote == null) {
-            return invokeLocally(proxy, method, arguments);
+            return invokeLocally(type, proxy, method, arguments);
         }
         CallObserver observer = options.observer();
         Command command = remote.toCommand(arguments);
@@ -107,7 +107,8 @@ final class ServiceInvocationHandler implements InvocationHandler {
                 : result;
     }
 
-    private @Nullable Object invokeLocally(Object proxy, Method method, Object[] arguments) throws Throwable {
+    static @Nullable Object invokeLocally(Class<?> type, Object proxy, Method method, Object[] arguments)
+            throws Throwable {
         Class<?> owner = method.getDeclaringClass();
         if (owner == Object.class) {
             return switch (method.getName()) {
@@ -119,7 +120,7 @@ final class ServiceInvocationHandler implements InvocationHandler {
         if (Modifier.isPublic(owner.getModifiers()) && owner.getModule().isExported(owner.getPackageName())) {
             return InvocationHandler.invokeDefault(proxy, method, arguments);
         }
-        getClass().getModule().addReads(owner.getModule());
+        ServiceInvocationHandler.class.getModule().addReads(owner.getModule());
         return MethodHandles.privateLookupIn(owner, MethodHandles.lookup())
                 .unreflectSpecial(method, owner)
                 .asFixedArity()
