@@ -282,7 +282,13 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
 
     /** Opens an in-process client with all permissions. */
     public Client client() {
-        return new LocalClient(context(), runner());
+        return new LocalClient(context(), runner()).limitedTo(host.options().maxCommandBytes());
+    }
+
+    /** Opens the client of a leader task, whose commands only this node may replicate, in the given term. */
+    Client fencedClient(long term) {
+        return LocalClient.fenced(context(), runner(), term)
+                .limitedTo(host.options().maxCommandBytes());
     }
 
     /** Subscribes an in-process listener to a channel, and returns an action that unsubscribes the listener. */

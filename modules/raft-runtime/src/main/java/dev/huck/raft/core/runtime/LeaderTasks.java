@@ -4,7 +4,6 @@ import dev.huck.raft.api.Client;
 import dev.huck.raft.api.LeaderTask;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.core.platform.logging.EngineLogger;
-import dev.huck.raft.core.server.connection.LocalClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -184,6 +183,6 @@ final class LeaderTasks implements LeaderTaskRunner.Leadership {
 
     @Override
     public Client fencedClient(long term) {
-        return LocalClient.fenced(clients.get().context(), clients.get().runner(), term);
+        return clients.get().fencedClient(term);
     }
 }

@@ -65,6 +65,10 @@ public final class LocalClient implements InternalClient, ForwardingAware {
     /** Completed when the node disconnects this client. */
     private final CompletableFuture<Boolean> disconnected = new CompletableFuture<>();
 
+    /** Whether a command was refused inside a transaction, whose rest must never run. Guarded by the lock. */
+    private boolean hasIncompleteTransaction;
+
+    private volatile int maxCommandBytes = Integer.MAX_VALUE;
     private volatile boolean reading = true;
     private volatile boolean closed;
 
@@ -118,6 +122,12 @@ public final class LocalClient implements InternalClient, ForwardingAware {
         LocalClient client = new LocalClient(context, runner);
         client.commands.replies().client.fence(term);
         return client;
+    }
+
+    /** Makes this client of an application refuse longer commands, as the node's port does, and returns this client. */
+    public LocalClient limitedTo(int bytes) {
+        maxCommandBytes = bytes;
+        return this;
     }
 
     /** Makes this client's commands wait for a limited time if no leader is known. */
@@ -182,6 +192,12 @@ public final class LocalClient implements InternalClient, ForwardingAware {
     private void run(Command command, @Nullable ReadOptions options) {
         if (options == null) {
             commands.write(command);
+        } else if (hasIncompleteTransaction) {
+            session.reply(sink ->
+                    sink.error("EXECABORT a command of this client's transaction was too long: open a new client"));
+        } else if (command.encodedLength() > maxCommandBytes) {
+            hasIncompleteTransaction = session.collects(command);
+            refuseLength(command.encodedLength());
         } else if (isProxy && command.name().equals("auth")) {
             session.submitLogin(command);
         } else if (isProxy && command.name().equals("select") && command.count() == 1) {
@@ -193,6 +209,12 @@ public final class LocalClient implements InternalClient, ForwardingAware {
             session.submit(command, options);
         }
         session.flush();
+    }
+
+    private void refuseLength(int length) {
+        String error = "ERR the command has " + length + " bytes, and this node takes commands of " + maxCommandBytes
+                + " bytes (--max-command); nothing was done";
+        session.reply(sink -> sink.error(error));
     }
 
     /** Database 0 needs no permission, because every client starts there and a connection may serve several users. */
