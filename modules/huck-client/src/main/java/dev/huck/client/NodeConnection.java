@@ -21,12 +21,19 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A connection to one node. It never retries a command and never reconnects. */
 final class NodeConnection implements Client {
+    private static final Answer OK = Answer.of(new Result.Simple("OK"));
+
     private final StatefulRedisConnection<byte[], byte[]> wire;
     private final String address;
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     /** The read options last set on this connection. Guarded by this object's lock, as is all sending. */
     private ReadOptions readOptions = ReadOptions.DEFAULT;
+
+    private CompletableFuture<Answer> readOptionsAnswer = CompletableFuture.completedFuture(OK);
+
+    /** Whether the node has accepted other read options than the defaults. */
+    private volatile boolean hasOwnReadOptions;
 
     private record CommandKeyword(byte[] getBytes) implements ProtocolKeyword {}
 
@@ -65,14 +72,37 @@ final class NodeConnection implements Client {
 
     @Override
     public synchronized CompletionStage<Answer> ask(ReadOptions options, Command command) {
-        if (options.equals(readOptions)) {
+        boolean isDefault = options.equals(ReadOptions.DEFAULT);
+        if (isDefault && options.equals(readOptions)) {
             return dispatch(command);
         }
-        readOptions = options;
-        CompletionStage<Answer> set = dispatch(readOptionsCommand(options));
+        if (!options.equals(readOptions)
+                || readOptionsAnswer.getNow(OK).result().isError()) {
+            readOptions = options;
+            readOptionsAnswer = setReadOptions(options);
+        }
         // If setting the read options failed, return that error rather than a read at a weaker consistency level.
-        return set.thenCombine(
-                dispatch(command), (first, second) -> first.result().isError() ? first : second);
+        return readOptionsAnswer.thenCombine(
+                dispatch(command), (set, answer) -> set.result().isError() ? set : answer);
+    }
+
+    private CompletableFuture<Answer> setReadOptions(ReadOptions options) {
+        boolean isDefault = options.equals(ReadOptions.DEFAULT);
+        return dispatch(readOptionsCommand(options))
+                .thenApply(answer -> {
+                    if (!answer.result().isError()) {
+                        hasOwnReadOptions = !isDefault;
+                        return answer;
+                    }
+                    if (isDefault && hasOwnReadOptions) {
+                        close();
+                        return ReplyClassifier.unknown(
+                                "the read options of the connection to " + address + " can't be reset");
+                    }
+                    // The defaults still apply, and the next command may be a write, which must get its own answer.
+                    return isDefault ? OK : answer;
+                })
+                .toCompletableFuture();
     }
 
     /** Sends commands between {@code MULTI} and {@code EXEC}; the answer contains all their results. */
@@ -104,7 +134,7 @@ final class NodeConnection implements Client {
         List<Object> words = new ArrayList<>(List.of("READ"));
         // RAFT READ can't combine the node's default level with a minimum index, so use the highest level.
         words.add((level == null ? Consistency.HIGH : level).name().toUpperCase(Locale.ROOT));
-        if (options.maxStale() != null) {
+        if (options.maxStale() != null && level == Consistency.LOW) {
             words.addAll(List.of("MAXSTALE", options.maxStale().toMillis()));
         }
         if (options.minIndex() > 0) {
