@@ -4,6 +4,7 @@ import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.WriteContext;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,11 +18,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Do not keep a context after the call.
  */
 public final class CallContext {
+    private static final String IN_A_TEST = "; in a unit test, call the method through a TestService";
     private static final ThreadLocal<CallContext> CURRENT = ThreadLocal.withInitial(CallContext::new);
 
     private @Nullable ReadContext read;
     private @Nullable WriteContext write;
-    private @Nullable ServiceTimers timers;
+    private @Nullable ServiceExecutor executor;
 
     private CallContext() {}
 
@@ -34,7 +36,8 @@ public final class CallContext {
     public static ReadContext read() {
         ReadContext context = CURRENT.get().read;
         if (context == null) {
-            throw new IllegalStateException("a context exists only while a node runs a @Read or @Write method");
+            throw new IllegalStateException(
+                    "a context exists only while a node runs a @Read or @Write method" + IN_A_TEST);
         }
         return context;
     }
@@ -49,9 +52,47 @@ public final class CallContext {
     public static WriteContext write() {
         WriteContext context = CURRENT.get().write;
         if (context == null) {
-            throw new IllegalStateException("a write's context exists only while a node runs a @Write method");
+            throw new IllegalStateException(
+                    "a write's context exists only while a node runs a @Write method" + IN_A_TEST);
         }
         return context;
+    }
+
+    /**
+     * Returns the authenticated user that has made the running call. In a write, it is the same on every node.
+     *
+     * @return the user's name, which is {@code default} without a login. Empty for a call by a timer or a leader task, in an
+     *     {@link AfterRecovery} method, and for a write that a node took before {@link KnowsCaller#since} was in use there
+     * @throws IllegalStateException if the service's interface lacks {@link KnowsCaller}, or if no method is running on this thread
+     */
+    public static Optional<String> caller() {
+        return executor().caller();
+    }
+
+    /**
+     * Adds an event to the service's {@linkplain dev.huck.raft.api.Client#feed(Class) feed}. During an upgrade, all nodes emit
+     * what the older program emits: an event is dropped if {@link dev.huck.raft.api.Emits#since}, its class or one of its
+     * constants has a version that is not in use yet, and components of such a version are left out.
+     *
+     * @param event a value of the type that {@link dev.huck.raft.api.Emits} names; it is copied now
+     * @throws IllegalArgumentException if the event has another type
+     * @throws IllegalStateException if the service's interface lacks {@code @Emits}, or if no write is running on this thread
+     */
+    public static void emit(Object event) {
+        executor().emit(write(), event);
+    }
+
+    /**
+     * Sets how long the outcome of the running write is kept for its idempotency key, instead of 24 hours. Has no effect on a
+     * call without a key.
+     *
+     * @param time in replicated time, up to 3,650 days. With zero, a repetition runs the method again, which suits a
+     *     temporary refusal that has changed nothing
+     * @throws IllegalArgumentException if the time is negative or too long
+     * @throws IllegalStateException if no write is running on this thread
+     */
+    public static void retainKey(Duration time) {
+        executorOfWrite("retain a key").retainKey(time);
     }
 
     /**
@@ -66,13 +107,15 @@ public final class CallContext {
      * exception, the nodes log that, and do not repeat the call. Like other changes, a timer stays if the write that has
      * scheduled it throws an exception afterwards.
      *
+     * <p>A service can have 250,000 pending timers, with 32 MiB of their commands. The write that reaches this limit still
+     * finishes. Further calls of its method are refused before they begin, until there is room again.
+     *
      * @param service the service's interface
      * @param delay counted from the running write, in replicated time; a negative delay counts as zero
      * @param call names the method and its arguments, which are copied now
      * @param <T> the interface
      * @return the timer's id for {@link #cancel}: positive, the same on every node, and not issued again
-     * @throws dev.huck.raft.api.CommandException if the service would have more than 250,000 pending timers or 32 MiB
-     *     of their commands, if the time is after the year 2262, or if the call uses an
+     * @throws dev.huck.raft.api.CommandException if the time is after the year 2262, or if the call uses an
      *     {@linkplain dev.huck.raft.api.Since addition} whose version is not in use yet
      * @throws IllegalArgumentException unless {@code call} calls exactly one write method of the service
      * @throws IllegalStateException if no write is running on this thread
@@ -106,25 +149,37 @@ public final class CallContext {
     }
 
     private static ServiceTimers timers() {
-        ServiceTimers timers = CURRENT.get().timers;
-        if (timers == null) {
-            throw new IllegalStateException("only a @Write method that a node runs can schedule or cancel a timer");
+        return executorOfWrite("schedule or cancel a timer").timers();
+    }
+
+    private static ServiceExecutor executorOfWrite(String action) {
+        CallContext current = CURRENT.get();
+        if (current.write == null || current.executor == null) {
+            throw new IllegalStateException("only a @Write method that a node runs can " + action + IN_A_TEST);
         }
-        return timers;
+        return current.executor;
+    }
+
+    private static ServiceExecutor executor() {
+        ServiceExecutor executor = CURRENT.get().executor;
+        if (executor == null) {
+            throw new IllegalStateException("no node is running a @Read or @Write method on this thread" + IN_A_TEST);
+        }
+        return executor;
     }
 
     /** Sets this thread's context until {@link #end} is called; {@code write} is null for a read. */
-    static CallContext begin(ReadContext read, @Nullable WriteContext write, ServiceTimers timers) {
+    static CallContext begin(ReadContext read, @Nullable WriteContext write, ServiceExecutor executor) {
         CallContext current = CURRENT.get();
         current.read = read;
         current.write = write;
-        current.timers = write == null ? null : timers;
+        current.executor = executor;
         return current;
     }
 
     void end() {
         read = null;
         write = null;
-        timers = null;
+        executor = null;
     }
 }

@@ -50,6 +50,9 @@ final class CallRecorder implements InvocationHandler {
                     + " it, not " + method.getDeclaringClass().getSimpleName() + "." + method.getName());
         }
         commands.add(called.toCommand(arguments == null ? new Object[0] : arguments));
+        if (KotlinFunction.isSuspend(method)) {
+            return KotlinFunction.placeholderResult(method);
+        }
         Class<?> result = method.getReturnType();
         // A proxy must not return null for a primitive.
         return result == void.class ? null : Array.get(Array.newInstance(result, 1), 0);

@@ -3,8 +3,9 @@ package dev.huck.json;
 import dev.huck.raft.api.ComparableState;
 
 /**
- * Lets the replicas of a typed service compare the data that it keeps on disk. The service's implementation implements this
- * interface beside {@link dev.huck.raft.api.DiskState}. Without it, the replicas compare only their timers.
+ * Lets the replicas of a typed service compare the data that it saves itself. The service's implementation implements this
+ * interface beside {@link dev.huck.raft.api.DiskState} or {@link Snapshottable}. Without it, the replicas compare only their
+ * timers and idempotency keys.
  */
 public interface ComparableStore {
     /**

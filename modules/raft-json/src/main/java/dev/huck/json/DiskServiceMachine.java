@@ -1,24 +1,19 @@
 package dev.huck.json;
 
 import dev.huck.raft.api.CommitPoint;
-import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Snapshot;
-import java.io.ByteArrayInputStream;
 import java.io.DataInput;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 
-/** A typed service whose implementation keeps its own state on disk. The timers are stored in the commit point. */
+/** A typed service whose implementation keeps its own state on disk. Timers and idempotency keys are stored in the commit point. */
 final class DiskServiceMachine extends ServiceMachine implements DiskState {
     private final DiskState store;
 
-    /** The encoded timers of the last commit. */
-    private byte[] committedTimers = new TimerQueue().encode();
+    private TimerStorage.Captured committed = TimerStorage.Captured.EMPTY;
 
     DiskServiceMachine(ServiceInterface service, DiskState store) {
         super(service, store);
@@ -53,52 +48,42 @@ final class DiskServiceMachine extends ServiceMachine implements DiskState {
     private Optional<CommitPoint> loadTimers(Optional<CommitPoint> stored, Path folder) throws IOException {
         TimerStorage.Split<CommitPoint> saved = TimerStorage.split(stored.orElse(CommitPoint.of(0, new byte[0])));
         try {
-            timers.restore(saved.timers());
+            executor.restore(saved);
         } catch (IOException e) {
             throw new HuckException.StartFailed("MACHINE in " + folder + ", " + e.getMessage(), e);
         }
-        committedTimers = timers.queue().encode();
+        committed = executor.capture();
         return stored.map(point -> saved.rest());
     }
 
     @Override
     public void commit(CommitPoint point) throws IOException {
+        TimerStorage.Captured captured = executor.capture();
         // After a commit at index 0, the next start clears the state, so its timers need not be stored.
-        store.commit(point.index() == 0 ? point : TimerStorage.addTo(point, timers.queue()));
-        committedTimers = timers.queue().encode();
+        store.commit(point.index() == 0 ? point : TimerStorage.addTo(point, captured));
+        committed = captured;
     }
 
     @Override
     public void rollback() throws IOException {
         store.rollback();
-        timers.reset(TimerQueue.read(new DataInputStream(new ByteArrayInputStream(committedTimers))));
+        executor.reset(committed);
     }
 
     @Override
     public void clear() throws IOException {
         store.clear();
-        timers.reset(new TimerQueue());
+        executor.reset(TimerStorage.Captured.EMPTY);
     }
 
     @Override
     public Snapshot snapshot() {
-        return TimerStorage.addTo(store.snapshot(), timers.queue());
-    }
-
-    @Override
-    public Optional<ComparableState> comparableState() {
-        ComparableState pending = JsonChecksum.capture(timers::addTo);
-        return Optional.of(
-                store instanceof ComparableStore data
-                        ? ComparableState.allOf(List.of(data.comparableState(), pending))
-                        : pending);
+        return TimerStorage.addTo(store.snapshot(), executor.capture());
     }
 
     @Override
     public void restore(DataInput in) throws IOException {
-        TimerStorage.Split<DataInput> saved = TimerStorage.split(in);
-        timers.restore(saved.timers());
-        store.restore(saved.rest());
+        store.restore(executor.restore(TimerStorage.split(in)));
     }
 
     @Override

@@ -12,6 +12,7 @@ import dev.huck.raft.api.WriteContext;
 import java.io.DataInput;
 import java.io.EOFException;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -32,6 +33,7 @@ final class JsonMachine implements Machine {
                             + state.getClass().getName() + ": put it into a field",
                     null);
         }
+        refuseProxy(state);
         // This comes first, because the codec changes the state, which another machine may be serving.
         StateOwnership.acquire(state);
         try {
@@ -42,6 +44,21 @@ final class JsonMachine implements Machine {
                     "ERR the state, " + state.getClass().getName() + ", can't be written as JSON and read back: "
                             + firstLine(e),
                     e);
+        }
+    }
+
+    static void refuseProxy(Object state) {
+        Class<?> type = state.getClass();
+        if (Proxy.isProxyClass(type)
+                || Arrays.stream(type.getDeclaredFields())
+                        .anyMatch(field -> field.getName().startsWith("CGLIB$"))) {
+            throw new HuckException.StartFailed(
+                    "ERR " + type.getName()
+                            + " is a proxy, as Spring AOP creates for @Transactional, @Cacheable or an aspect."
+                            + " It can't be a replicated state, because the data is in the object behind it, and its advice would"
+                            + " run on every node and in every replay. Create the implementation with new, and put the"
+                            + " advice on a bean that calls the service",
+                    null);
         }
     }
 
@@ -91,7 +108,7 @@ final class JsonMachine implements Machine {
     @Override
     public void restore(DataInput in) throws IOException {
         try {
-            codec.restore(read(in));
+            codec.restore(read(in.readInt(), in));
         } catch (EOFException e) {
             throw new IOException("this is not a state in JSON, or not all of it", e);
         }
@@ -101,19 +118,24 @@ final class JsonMachine implements Machine {
      * Reads the JSON into a growing array, because the length prefix can't be trusted if another program wrote the
      * snapshot.
      */
-    private static byte[] read(DataInput in) throws IOException {
-        int length = in.readInt();
+    static byte[] read(int length, DataInput in) throws IOException {
         byte[] json = new byte[Math.max(0, Math.min(length, INITIAL_BUFFER_BYTES))];
         in.readFully(json);
         if (json.length == 0 || (json[0] != '{' && json[0] != '[')) {
             throw new IOException("this is not a state in JSON");
         }
-        while (json.length < length) {
-            int there = json.length;
-            json = Arrays.copyOf(json, (int) Math.min(length, 2L * there));
-            in.readFully(json, there, json.length - there);
+        return readGrowing(in, json, length);
+    }
+
+    /** Reads what follows the given bytes, up to a total length. A wrong length ends the input before it fills the heap. */
+    static byte[] readGrowing(DataInput in, byte[] start, int length) throws IOException {
+        byte[] bytes = start;
+        while (bytes.length < length) {
+            int there = bytes.length;
+            bytes = Arrays.copyOf(bytes, (int) Math.min(length, Math.max(INITIAL_BUFFER_BYTES, 2L * there)));
+            in.readFully(bytes, there, bytes.length - there);
         }
-        return json;
+        return bytes;
     }
 
     @Override

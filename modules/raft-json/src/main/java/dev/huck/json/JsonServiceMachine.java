@@ -1,7 +1,6 @@
 package dev.huck.json;
 
 import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.Snapshot;
 import java.io.DataInput;
 import java.io.IOException;
@@ -21,38 +20,17 @@ final class JsonServiceMachine extends ServiceMachine {
     }
 
     @Override
-    public void setVersionInUse(int version, String recordedSchema) {
-        super.setVersionInUse(version, recordedSchema);
-        snapshots.codec().addedFields().setVersionInUse(version, recordedSchema);
-    }
-
-    @Override
-    public boolean needsEarlierSchema() {
-        return snapshots.codec().addedFields().hasEarlyFields();
-    }
-
-    @Override
-    public boolean addsState(int version) {
-        return snapshots.codec().addedFields().hasFieldsUpTo(version);
+    Optional<JsonStateCodec> jsonCodec() {
+        return Optional.of(snapshots.codec());
     }
 
     @Override
     public Snapshot snapshot() {
-        return TimerStorage.addTo(snapshots.snapshot(), timers.queue());
-    }
-
-    @Override
-    public Optional<ComparableState> comparableState() {
-        return Optional.of(JsonChecksum.capture(checksum -> {
-            snapshots.codec().addTo(checksum);
-            timers.addTo(checksum);
-        }));
+        return TimerStorage.addTo(snapshots.snapshot(), executor.capture());
     }
 
     @Override
     public void restore(DataInput in) throws IOException {
-        TimerStorage.Split<DataInput> saved = TimerStorage.split(in);
-        timers.restore(saved.timers());
-        snapshots.restore(saved.rest());
+        snapshots.restore(executor.restore(TimerStorage.split(in)));
     }
 }

@@ -3,6 +3,7 @@ package dev.huck.json;
 import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
+import java.util.Arrays;
 import java.util.function.Consumer;
 
 /** Creates state machines from an object that holds the state, and an interface or functions for the commands. */
@@ -29,7 +30,8 @@ public final class Machines {
      * so that help and errors name the parameters.
      *
      * <p>The implementation's fields are the state, which is saved as {@link #json} describes. If the implementation is
-     * a {@link DiskState}, then so is the state machine, and the implementation saves its state itself.
+     * a {@link DiskState}, then so is the state machine, and the implementation saves its state itself. So does a
+     * {@link Snapshottable}, whose state is in the heap.
      *
      * @param service the interface, whose methods are marked {@link dev.huck.raft.api.Write} or
      *     {@link dev.huck.raft.api.Read}
@@ -46,14 +48,24 @@ public final class Machines {
                     "ERR a DiskState can't be a RestoreListener: rebuild its fields in open, rollback, clear and restore",
                     null);
         }
+        if (Arrays.stream(implementation.getClass().getDeclaredMethods())
+                        .anyMatch(method -> method.isAnnotationPresent(AfterRecovery.class))
+                && Arrays.stream(service.getMethods())
+                        .noneMatch(method -> method.isAnnotationPresent(AfterRecovery.class))) {
+            throw new HuckException.StartFailed(
+                    "ERR @AfterRecovery belongs on a method of the interface " + service.getSimpleName(), null);
+        }
         ServiceInterface methods;
         try {
             methods = ServiceInterface.served(service, implementation instanceof DiskState);
         } catch (IllegalArgumentException e) {
             throw new HuckException.StartFailed("ERR " + e.getMessage(), e);
         }
-        return implementation instanceof DiskState store
-                ? new DiskServiceMachine(methods, store)
+        if (implementation instanceof DiskState store) {
+            return new DiskServiceMachine(methods, store);
+        }
+        return implementation instanceof Snapshottable state
+                ? new SnapshottableServiceMachine(methods, state)
                 : new JsonServiceMachine(methods, service.cast(implementation));
     }
 

@@ -26,6 +26,9 @@ final class SchemaComparison {
     private final Set<String> conflicts = new LinkedHashSet<>();
     private final Set<Visit> visited = new HashSet<>();
 
+    /** What to do instead of changing the type that is being compared. */
+    private String remedy = REPLACE;
+
     private record Visit(String typeBefore, String typeNow, boolean isResult) {}
 
     private SchemaComparison(ServiceSchema before, ServiceSchema now, int oldestVersion, boolean hasOtherMembers) {
@@ -41,14 +44,43 @@ final class SchemaComparison {
      * @param oldestVersion the oldest version that the new program supports
      */
     static List<String> conflicts(ServiceSchema before, ServiceSchema now, int oldestVersion, boolean hasOtherMembers) {
-        // The node applies no entry of a version that the program has dropped.
-        if (before.newestVersion() < oldestVersion) {
-            return List.of();
-        }
         SchemaComparison comparison = new SchemaComparison(before, now, oldestVersion, hasOtherMembers);
-        comparison.compareMethods();
-        comparison.compareState();
+        // The node applies no entry of a version that the program has dropped, but may retain its events.
+        if (before.newestVersion() >= oldestVersion) {
+            comparison.compareMethods();
+            comparison.compareState();
+            comparison.compareFeature("@KnowsCaller", before.callerSince(), now.callerSince(), "give it since = %s");
+            comparison.compareFeature(
+                    "Snapshottable",
+                    before.snapshotSince(),
+                    now.snapshotSince(),
+                    "mark its method snapshot() @Since(%s)");
+        }
+        comparison.compareEvents();
         return List.copyOf(comparison.conflicts);
+    }
+
+    private void compareEvents() {
+        Part old = before.events();
+        Part events = now.events();
+        compareFeature(
+                "@Emits", old == null ? 0 : old.since(), events == null ? 0 : events.since(), "give it since = %s");
+        if (old != null && events != null) {
+            remedy = "add a component or a subclass, because retained events must stay readable";
+            compareTypes("event", old.type(), events.type(), true);
+        }
+    }
+
+    /** Compares the versions from which the programs use a feature; 0 stands for a program without it. */
+    private void compareFeature(String name, int old, int since, String advice) {
+        if (old != 0 && since == 0) {
+            conflicts.add("The service has lost its " + name + ", on which stored data depends: keep it.");
+        } else if (old == 0 && since != 0 && Math.max(since, oldestVersion) < nextVersion()) {
+            conflicts.add("The service's " + name + " is new, and needs a new version: "
+                    + advice.formatted(nextVersion()) + ".");
+        } else if (old != 0 && Math.max(old, oldestVersion) != Math.max(since, oldestVersion)) {
+            conflicts.add("The service's " + name + " has another version than before: " + advice.formatted(old) + ".");
+        }
     }
 
     private int nextVersion() {
@@ -138,7 +170,9 @@ final class SchemaComparison {
                 return;
             } else if (i < old.size()) {
                 compareKept(what, old.get(i), parameter, false);
-            } else if (now.type(parameter.type()).kind() == Kind.OPTIONAL) {
+                Nullability.conflict(what, old.get(i).type(), parameter.type(), hasOtherMembers)
+                        .ifPresent(conflicts::add);
+            } else if (now.type(parameter.type()).kind() == Kind.OPTIONAL || Nullability.isNullable(parameter.type())) {
                 checkAddition(what, parameter.since());
             } else {
                 conflicts.add("The " + what + " is new, and older calls lack it: make it an Optional, with @Since("
@@ -160,7 +194,7 @@ final class SchemaComparison {
         if (old.kind() != type.kind()
                 || (old.kind() == Kind.SCALAR && !old.name().equals(type.name()))) {
             conflicts.add("The " + what + " has " + type.name() + " in place of " + old.name() + ": keep the type, or "
-                    + REPLACE + ".");
+                    + remedy + ".");
             return;
         }
         switch (type.kind()) {
@@ -192,7 +226,7 @@ final class SchemaComparison {
             Part part = find(type.parts(), Part::name, was.name());
             if (part == null) {
                 conflicts.add("The " + what + " is missing. If it was renamed, mark it @Formerly(\"" + was.name()
-                        + "\"). Otherwise keep it, or " + REPLACE + ".");
+                        + "\"). Otherwise keep it, or " + remedy + ".");
             } else {
                 compareKept(what, was, part, isResult);
             }

@@ -1,6 +1,7 @@
 package dev.huck.json;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Emits;
 import dev.huck.raft.api.Read;
 import dev.huck.raft.api.Write;
 import java.lang.reflect.Method;
@@ -10,6 +11,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +27,21 @@ final class ServiceInterface {
     private final Map<String, ServiceMethod> byCommand = new TreeMap<>();
     private final Map<Method, ServiceMethod> byMethod = new HashMap<>();
     private final int oldestVersion;
+    private final int callerSince;
+    private final @Nullable ServiceEvents events;
+    private @Nullable ServiceMethod afterRecovery;
 
     private ServiceInterface(Class<?> type) {
         if (!type.isInterface() || type.isSealed()) {
             throw new IllegalArgumentException(type.getName() + " must be an interface that is not sealed");
         }
         oldestVersion = SinceModule.since(type);
+        KnowsCaller knowsCaller = type.getAnnotation(KnowsCaller.class);
+        if (knowsCaller != null && knowsCaller.since() < 1) {
+            throw new IllegalArgumentException("@KnowsCaller needs a version of 1 or more at " + type.getName());
+        }
+        callerSince = knowsCaller == null ? 0 : knowsCaller.since();
+        events = eventsOf(type);
         Method[] methods = type.getMethods();
         Arrays.sort(methods, Comparator.comparing(Method::toString));
         for (Method method : methods) {
@@ -67,6 +78,16 @@ final class ServiceInterface {
         return service;
     }
 
+    private static @Nullable ServiceEvents eventsOf(Class<?> type) {
+        Emits emits = type.getAnnotation(Emits.class);
+        try {
+            return emits == null ? null : ServiceEvents.of(emits);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "@Emits of " + type.getSimpleName() + " is not supported: " + e.getMessage(), e);
+        }
+    }
+
     private static IllegalArgumentException unsupported(Class<?> type, String method, IllegalArgumentException reason) {
         return new IllegalArgumentException(
                 type.getSimpleName() + "." + method + " is not supported: " + reason.getMessage(), reason);
@@ -75,7 +96,10 @@ final class ServiceInterface {
     private void add(Class<?> type, Method method) {
         boolean isWrite = method.isAnnotationPresent(Write.class);
         boolean isRead = method.isAnnotationPresent(Read.class);
-        if (method.isBridge() || (!isWrite && !isRead && !Modifier.isAbstract(method.getModifiers()))) {
+        boolean isAfterRecovery = method.isAnnotationPresent(AfterRecovery.class);
+        boolean hasBody = !Modifier.isAbstract(method.getModifiers()) || KotlinFunction.defaultBody(method) != null;
+        boolean isGenerated = method.isBridge() || (method.isSynthetic() && Modifier.isStatic(method.getModifiers()));
+        if (isGenerated || (!isWrite && !isRead && !isAfterRecovery && hasBody)) {
             return;
         }
         if (isWrite == isRead || Modifier.isStatic(method.getModifiers())) {
@@ -89,6 +113,31 @@ final class ServiceInterface {
             }
         }
         byMethod.put(method, checked);
+        if (isAfterRecovery) {
+            if (!checked.isInternal() || !checked.arity().accepts(0) || afterRecovery != null) {
+                throw new IllegalArgumentException(
+                        "@AfterRecovery belongs on one @Write(internal = true) method without parameters");
+            }
+            afterRecovery = checked;
+        }
+    }
+
+    /** Returns the call of the {@link AfterRecovery} method; empty if a version has no such method. */
+    Optional<Command> afterRecovery(int version) {
+        return Optional.ofNullable(afterRecovery)
+                .filter(method -> method.since() <= version)
+                .map(method -> Command.of(method.name()));
+    }
+
+    /** Returns the version from which writes know their callers; 0 without {@link KnowsCaller}. */
+    int callerSince() {
+        return callerSince;
+    }
+
+    /** Returns null without {@link Emits}. */
+    @Nullable
+    ServiceEvents events() {
+        return events;
     }
 
     /** Returns the methods, sorted by name. */
@@ -113,6 +162,9 @@ final class ServiceInterface {
 
     /** Returns the newest version that the interface names. */
     int newestVersion() {
-        return methods().stream().mapToInt(ServiceMethod::newestVersion).reduce(oldestVersion, Math::max);
+        int annotated = Math.max(callerSince, events == null ? 0 : events.newestVersion());
+        return methods().stream()
+                .mapToInt(ServiceMethod::newestVersion)
+                .reduce(Math.max(oldestVersion, annotated), Math::max);
     }
 }

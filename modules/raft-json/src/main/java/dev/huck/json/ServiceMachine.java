@@ -5,14 +5,17 @@ import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.DroppedTickHandler;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.Metric;
+import dev.huck.raft.api.RecreationAware;
 import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.TimerOutcomes;
 import dev.huck.raft.api.VersionAware;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.internal.ProtocolAware;
 import java.io.IOException;
 import java.lang.reflect.AnnotatedElement;
 import java.util.Arrays;
@@ -21,31 +24,30 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The commands of a typed service. Subclasses save the state. */
-abstract class ServiceMachine implements Machine, SchemaAware, DroppedTickHandler, TimerOutcomes, VersionAware {
-    final ServiceTimers timers;
+/** A typed service as a state machine. Subclasses save the state. */
+abstract class ServiceMachine
+        implements Machine, SchemaAware, DroppedTickHandler, TimerOutcomes, VersionAware, ProtocolAware {
+    final ServiceExecutor executor;
 
     private final ServiceInterface service;
     private final Object implementation;
+    private final ServiceCommands dispatcher;
     private final CommandTable commands;
     private final VersionRange versions;
     private final SchemaUse schemaUse;
     /** Null until it is needed, because a node creates several machines of which it asks only one. */
     private volatile @Nullable String schema;
 
-    private int versionInUse = Integer.MAX_VALUE;
+    private volatile int versionInUse = Integer.MAX_VALUE;
 
     ServiceMachine(ServiceInterface service, Object implementation) {
         this.service = service;
         this.implementation = implementation;
-        timers = new ServiceTimers(service);
+        executor = new ServiceExecutor(service, implementation);
         schemaUse = SchemaUse.of(implementation.getClass());
-        CommandTable.Builder table = CommandTable.builder();
-        for (ServiceMethod method : service.methods()) {
-            method.names().forEach(name -> declare(table, name, method));
-        }
-        commands = table.build().withOwner(this);
-        int newest = service.newestVersion();
+        dispatcher = new ServiceCommands(service, executor, schemaUse);
+        commands = dispatcher.table().withOwner(this);
+        int newest = Math.max(service.newestVersion(), SnapshottableServiceMachine.since(implementation.getClass()));
         for (Class<?> each = implementation.getClass(); each != null; each = each.getSuperclass()) {
             newest = Stream.<AnnotatedElement>concat(
                             Arrays.stream(each.getDeclaredFields()), Arrays.stream(each.getDeclaredMethods()))
@@ -55,60 +57,36 @@ abstract class ServiceMachine implements Machine, SchemaAware, DroppedTickHandle
         versions = new VersionRange(service.oldestVersion(), newest);
     }
 
-    private void declare(CommandTable.Builder table, String name, ServiceMethod method) {
-        MethodParameters parameters = method.parameters();
-        if (method.isWrite()) {
-            table.write(
-                    name,
-                    method.arity(),
-                    (context, command, reply) -> write(method, parameters.read(command), context, command, reply),
-                    method::describe);
-        } else {
-            table.read(
-                    name,
-                    method.arity(),
-                    (context, command, reply) ->
-                            method.run(implementation, timers, context, null, parameters.read(command), reply),
-                    method::describe);
-        }
+    /** Returns the codec of the state; empty unless the version in use saves the state as JSON. */
+    Optional<JsonStateCodec> jsonCodec() {
+        return Optional.empty();
     }
 
-    private void write(ServiceMethod method, Object[] arguments, WriteContext context, Command command, Reply reply)
-            throws IOException {
-        method.requireVersion(command, context.version());
-        method.run(implementation, timers, context, context, arguments, reply);
+    final int versionInUse() {
+        return versionInUse;
     }
 
     @Override
     public final void command(Applier applier, Command command) {
-        ServiceMethod method = service.find(command);
-        // Only a command that is being routed has a caller, so the errors of its check never become a logged result.
-        if (method != null && applier.caller() != Caller.NONE) {
-            route(method, applier, command);
-        } else if (method != null && method.isWrite()) {
-            schemaUse.warnIfUnused();
-            // Reading the arguments here, and not in the handler, makes the node stop if that fails.
-            Object[] arguments = method.readLogged(command, Math.min(versionInUse, versions.newest()));
-            applier.write((context, same, reply) -> write(method, arguments, context, same, reply), command);
+        if (applier.caller() != Caller.NONE) {
+            dispatcher.route(applier, command);
         } else {
-            commands.dispatch(applier, command);
+            dispatcher.apply(applier, command, Math.min(versionInUse, versions.newest()));
         }
     }
 
-    private void route(ServiceMethod method, Applier applier, Command command) {
-        method.check(command);
-        Command stored = method.parameters().storedForm(command);
-        if (stored == null) {
-            commands.dispatch(applier, command);
-        } else {
-            applier.replace(stored);
-        }
+    @Override
+    public final Optional<Command> afterBackup() {
+        return service.afterRecovery(versionInUse);
     }
 
     @Override
     public final <T> Optional<T> capability(Class<T> type) {
         if (type == SchemaAware.class) {
             schemaUse.onRequested();
+        }
+        if (type == RecreationAware.class) {
+            return afterBackup().map(write -> type.cast((RecreationAware) () -> write));
         }
         return Machine.super.capability(type);
     }
@@ -140,10 +118,11 @@ abstract class ServiceMachine implements Machine, SchemaAware, DroppedTickHandle
      * needs a later version than that schema has.
      */
     @Override
-    public final boolean isUnknownAddition(Command write, String recorded) {
+    public final boolean isUnknownAddition(Command logged, String recorded) {
         if (recorded.equals(schema())) {
             return true;
         }
+        Command write = CallEnvelope.of(logged).call();
         ServiceSchema before = ServiceSchema.parseOrNull(recorded);
         return before != null
                 && versionInUse <= before.newestVersion()
@@ -153,13 +132,43 @@ abstract class ServiceMachine implements Machine, SchemaAware, DroppedTickHandle
     }
 
     @Override
-    public void setVersionInUse(int version, String recordedSchema) {
-        versionInUse = version;
+    public final void setPeerProtocol(int protocol) {
+        dispatcher.setPeerProtocol(protocol);
     }
 
     @Override
-    public boolean addsState(int version) {
-        return false;
+    public final void setVersionInUse(int version, String recordedSchema) {
+        versionInUse = version;
+        jsonCodec().ifPresent(codec -> codec.addedFields().setVersionInUse(version, recordedSchema));
+    }
+
+    @Override
+    public final boolean needsEarlierSchema() {
+        return jsonCodec().map(codec -> codec.addedFields().hasEarlyFields()).orElse(false);
+    }
+
+    @Override
+    public final boolean addsState(int version) {
+        return jsonCodec()
+                .map(codec -> codec.addedFields().hasFieldsUpTo(version))
+                .orElse(false);
+    }
+
+    @Override
+    public final Optional<ComparableState> comparableState() {
+        JsonStateCodec codec = jsonCodec().orElse(null);
+        if (codec == null) {
+            return Optional.of(executor.comparableState());
+        }
+        return Optional.of(JsonChecksum.capture(checksum -> {
+            codec.addTo(checksum);
+            executor.addTo(checksum);
+        }));
+    }
+
+    @Override
+    public final List<Metric> measurements() {
+        return executor.measurements();
     }
 
     @Override
@@ -179,21 +188,21 @@ abstract class ServiceMachine implements Machine, SchemaAware, DroppedTickHandle
 
     @Override
     public final long nextTick() {
-        return timers.nextTick();
+        return executor.nextTick();
     }
 
     @Override
     public final void tick(WriteContext context) throws IOException {
-        timers.tick(context, commands::run);
+        executor.tick(context);
     }
 
     @Override
     public final List<Outcome> outcomesOfLastTick() {
-        return timers.outcomesOfLastTick();
+        return executor.timers().outcomesOfLastTick();
     }
 
     @Override
     public final void tickDropped(WriteContext context) {
-        timers.tickDropped(context);
+        executor.timers().tickDropped(context);
     }
 }

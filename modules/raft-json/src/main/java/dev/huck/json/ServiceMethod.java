@@ -22,6 +22,7 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -46,7 +47,10 @@ final class ServiceMethod {
     private final String currentName;
 
     private final boolean isWrite;
+    private final boolean isInternal;
     private final boolean isAsynchronous;
+    private final boolean isSuspend;
+    private final boolean returnsUnit;
     private final boolean returnsOptional;
     private final int since;
     /** The first version without the method; 0 if the method is not retired. */
@@ -63,6 +67,9 @@ final class ServiceMethod {
     /** Checks a method, and throws {@link IllegalArgumentException} if it can't be supported. */
     ServiceMethod(Class<?> service, Method method) {
         this.method = method;
+        // This comes first, because Kotlin changes the name of a function that uses a value class.
+        Type resultType = KotlinFunction.resultType(method);
+        isSuspend = KotlinFunction.isSuspend(method);
         name = commandName(StoredNames.of(method));
         currentName = commandName(method.getName());
         if (method.getTypeParameters().length > 0) {
@@ -72,6 +79,7 @@ final class ServiceMethod {
             ServiceTypes.requireOpen(method.getDeclaringClass());
         }
         isWrite = method.isAnnotationPresent(Write.class);
+        isInternal = isWrite && method.getAnnotation(Write.class).internal();
         since = SinceModule.since(method);
         retired = method.isAnnotationPresent(Retired.class)
                 ? method.getAnnotation(Retired.class).value()
@@ -92,11 +100,13 @@ final class ServiceMethod {
                         .map(type -> types.resolveMemberType(type, bindings))
                         .toList());
 
-        JavaType returned = types.resolveMemberType(method.getGenericReturnType(), bindings);
-        isAsynchronous = returned.hasRawClass(CompletionStage.class) || returned.hasRawClass(CompletableFuture.class);
+        JavaType returned = types.resolveMemberType(resultType, bindings);
+        isAsynchronous = !isSuspend
+                && (returned.hasRawClass(CompletionStage.class) || returned.hasRawClass(CompletableFuture.class));
         JavaType value = isAsynchronous ? returned.containedTypeOrUnknown(0) : returned;
         returnsOptional = value.hasRawClass(Optional.class);
-        result = value.hasRawClass(void.class) || value.hasRawClass(Void.class)
+        returnsUnit = KotlinFunction.isUnit(value.getRawClass());
+        result = returnsUnit || value.hasRawClass(void.class) || value.hasRawClass(Void.class)
                 ? null
                 : new ValueCodec(returnsOptional ? value.getContentType() : value);
         Arrays.stream(method.getExceptionTypes()).forEach(this::declare);
@@ -183,8 +193,16 @@ final class ServiceMethod {
         return isWrite;
     }
 
+    boolean isInternal() {
+        return isInternal;
+    }
+
+    int since() {
+        return since;
+    }
+
     boolean isAsynchronous() {
-        return isAsynchronous;
+        return isAsynchronous || isSuspend;
     }
 
     int newestVersion() {
@@ -198,7 +216,7 @@ final class ServiceMethod {
         String summary = isWrite
                 ? method.getAnnotation(Write.class).value()
                 : method.getAnnotation(Read.class).value();
-        return spec.help(summary, parameters.syntax());
+        return (isInternal ? spec.flags("internal") : spec).help(summary, parameters.syntax());
     }
 
     ServiceSchema.Write describeIn(ServiceSchema schema) {
@@ -227,6 +245,10 @@ final class ServiceMethod {
     void check(Command command) {
         if (retired != 0) {
             throw new CommandException("ERR the command '" + command.name() + "' is retired");
+        }
+        if (isInternal) {
+            throw new CommandException(
+                    "ERR the command '" + command.name() + "' is internal: only the service itself calls it");
         }
         parameters.check(command, isWrite);
     }
@@ -261,7 +283,7 @@ final class ServiceMethod {
     /** Runs a call on the implementation; {@code write} is null for a read. */
     void run(
             Object implementation,
-            ServiceTimers timers,
+            ServiceExecutor executor,
             ReadContext read,
             @Nullable WriteContext write,
             Object[] arguments,
@@ -269,14 +291,16 @@ final class ServiceMethod {
             throws IOException {
         int version = write == null ? Integer.MAX_VALUE : write.version();
         Object value;
-        CallContext context = CallContext.begin(read, write, timers);
+        CallContext context = CallContext.begin(read, write, executor);
         try {
-            value = method.invoke(implementation, arguments);
+            value = isSuspend
+                    ? KotlinImplementation.invoke(method, implementation, arguments)
+                    : method.invoke(implementation, arguments);
             if (isAsynchronous) {
                 value = completedValue((CompletionStage<?>) value);
             }
         } catch (InvocationTargetException | CompletionException e) {
-            throw toError(Objects.requireNonNullElse(e.getCause(), e), version);
+            throw toError(KotlinExceptions.encode(method, Objects.requireNonNullElse(e.getCause(), e), write), version);
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(e);
         } finally {
@@ -326,6 +350,9 @@ final class ServiceMethod {
         try {
             if (!(reply instanceof Result.Error error)) {
                 Object value = result == null || reply instanceof Result.Nil ? null : result.fromResult(reply);
+                if (returnsUnit) {
+                    return KotlinCalls.unit();
+                }
                 return returnsOptional ? Optional.ofNullable(value) : value;
             }
             failure = fromError(error.message());
@@ -344,6 +371,6 @@ final class ServiceMethod {
             }
         }
         boolean isTooEarly = since > 1 && error.startsWith("ERR unknown command");
-        return new CommandException(isTooEarly ? tooEarly() : error);
+        return isTooEarly ? new CommandException(tooEarly()) : KotlinExceptions.decode(method, error);
     }
 }

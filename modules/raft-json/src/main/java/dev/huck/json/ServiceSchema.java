@@ -3,6 +3,7 @@ package dev.huck.json;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.huck.raft.api.DiskState;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
@@ -27,13 +28,19 @@ import org.jspecify.annotations.Nullable;
  * @param types all types that the writes use, by their full names in Java
  * @param stateFields see {@link StateFieldTypes}; empty for a state on disk
  * @param fieldVersions the version that has added each field of the state, by its path; null if a release of Huck up to the fourth has written the schema
+ * @param events the type and first version of the events; null if the service emits none
+ * @param callerSince the version from which writes know their callers; 0 if they do not
+ * @param snapshotSince the version from which the implementation is a {@link Snapshottable}; 0 if it is none
  */
 record ServiceSchema(
         int newestVersion,
         List<Write> writes,
         SortedMap<String, Type> types,
         SortedMap<String, String> stateFields,
-        @Nullable SortedMap<String, Integer> fieldVersions) {
+        @Nullable SortedMap<String, Integer> fieldVersions,
+        @Nullable Part events,
+        int callerSince,
+        int snapshotSince) {
     /** The type of a method without a result, and of an enum's constant. */
     static final String NO_TYPE = "void";
 
@@ -86,13 +93,28 @@ record ServiceSchema(
     static ServiceSchema of(ServiceInterface service, Class<?> state, int newestVersion) {
         SortedMap<String, String> stateFields = new TreeMap<>();
         SortedMap<String, Integer> fieldVersions = new TreeMap<>();
-        if (!DiskState.class.isAssignableFrom(state)) {
+        int snapshotSince = SnapshottableServiceMachine.since(state);
+        if (!DiskState.class.isAssignableFrom(state)
+                && (snapshotSince == 0 || snapshotSince > service.oldestVersion())) {
             StateFieldTypes found = StateFieldTypes.of(state);
             stateFields = found.types();
             found.fields().forEach((path, field) -> fieldVersions.put(path, SinceModule.since(field)));
         }
-        ServiceSchema schema =
-                new ServiceSchema(newestVersion, new ArrayList<>(), new TreeMap<>(), stateFields, fieldVersions);
+        ServiceEvents events = service.events();
+        Part emitted =
+                events == null ? null : new Part("", events.codec().type().toCanonical(), events.since());
+        ServiceSchema schema = new ServiceSchema(
+                newestVersion,
+                new ArrayList<>(),
+                new TreeMap<>(),
+                stateFields,
+                fieldVersions,
+                emitted,
+                service.callerSince(),
+                snapshotSince);
+        if (events != null) {
+            schema.add(events.codec().type());
+        }
         schema.types.put(NO_TYPE, new Type(Kind.SCALAR, NO_TYPE, List.of()));
         service.methods().stream()
                 .filter(ServiceMethod::isWrite)
@@ -118,7 +140,12 @@ record ServiceSchema(
 
     String toJson() {
         try {
-            return ValueCodec.JSON.writeValueAsString(this);
+            // Nodes compare the text, so a service that uses none of these parts keeps the schema of released builds.
+            ObjectNode json = ValueCodec.JSON.valueToTree(this);
+            if (events == null && callerSince == 0 && snapshotSince == 0) {
+                json.remove(List.of("events", "callerSince", "snapshotSince"));
+            }
+            return ValueCodec.JSON.writeValueAsString(json);
         } catch (JsonProcessingException e) {
             throw new UncheckedIOException(e);
         }
@@ -186,7 +213,7 @@ record ServiceSchema(
             return Kind.ARRAY;
         } else if (type.isEnum()) {
             return Kind.ENUM;
-        } else if (type.isRecord()) {
+        } else if (ServiceTypes.isRecord(type)) {
             return Kind.RECORD;
         } else if (Throwable.class.isAssignableFrom(type)) {
             return Kind.EXCEPTION;

@@ -37,6 +37,8 @@ final class ServiceTimers {
     private final List<TimerOutcomes.Outcome> outcomes = new ArrayList<>();
     private final Map<JavaType, StatePath> hashedPaths = new HashMap<>();
     private TimerQueue queue = new TimerQueue();
+    /** False beside released builds, whose limit makes {@code schedule} throw in the middle of a write. */
+    private boolean hasReserve;
     /** The hash of the current timer's result. Nodes record it, so it must be the same in every build. */
     private int resultHash;
 
@@ -52,6 +54,16 @@ final class ServiceTimers {
 
     TimerQueue queue() {
         return queue;
+    }
+
+    void useReserve(boolean isUsed) {
+        hasReserve = isUsed;
+    }
+
+    void afterCall(String method, int sizeBefore, int bytesBefore) {
+        if (hasReserve) {
+            queue.refuseIfGrown(method, sizeBefore, bytesBefore);
+        }
     }
 
     /** Replaces all timers, with none or with timers that this program has scheduled or checked. */
@@ -99,7 +111,8 @@ final class ServiceTimers {
         Command command = CallRecorder.record(service, type, call);
         requireRunnable(command, context.version());
         // No timer is due before the present, so one that schedules itself again can't keep the others waiting.
-        return queue.add(context.nanos() + (delay.isNegative() ? 0 : delay.toNanos()), command);
+        long due = context.nanos() + (delay.isNegative() ? 0 : delay.toNanos());
+        return hasReserve ? queue.addUsingReserve(due, command) : queue.add(due, command);
     }
 
     boolean cancel(long id) {

@@ -6,10 +6,12 @@ import java.io.DataInput;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -18,12 +20,20 @@ import org.jspecify.annotations.Nullable;
  * The replicated state of a service's timers: the pending calls, in order of time and then id.
  *
  * <p>The encoded form is: the length of the rest (4 bytes), the last id (8), {@link #singleTimerTicks} (4), and for each
- * timer its id (8), its time (8) and its command as in a log entry.
+ * timer its id (8), its time (8) and its command as in a log entry. While methods are refused, {@link #REFUSED_METHODS}, their
+ * number (4) and their names come first.
  */
 final class TimerQueue {
     // The limits decide the outcome of logged writes, so changing them would change a replay.
     static final int MAX_TIMERS = 250_000;
     static final int MAX_COMMAND_BYTES = 32 << 20;
+
+    /** The calls of timers are refused later than those of clients, because nobody repeats them. */
+    private static final double TIMER_CALL_FACTOR = 1.5;
+    /** Running calls may exceed the limits up to this factor. */
+    private static final int RESERVE_FACTOR = 2;
+    /** Older builds refuse this value as a length. */
+    private static final int REFUSED_METHODS = -1;
 
     private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES;
     private static final int TIMER_BYTES = 2 * Long.BYTES;
@@ -34,6 +44,9 @@ final class TimerQueue {
     private final NavigableSet<Timer> inOrder =
             new TreeSet<>(Comparator.comparingLong(Timer::due).thenComparingLong(Timer::id));
     private final Map<Long, Timer> byId = new HashMap<>();
+    /** The methods that have filled the queue, or added to the full queue. Empty while the queue has room. */
+    private final SortedSet<String> refusedMethods = new TreeSet<>();
+
     private long lastId;
     private int singleTimerTicks;
     private int commandBytes;
@@ -44,6 +57,14 @@ final class TimerQueue {
     /** Whether a timer was ever added. The queue must be saved from then on, so that no id is issued twice. */
     boolean isUsed() {
         return lastId > 0;
+    }
+
+    int size() {
+        return byId.size();
+    }
+
+    int commandBytes() {
+        return commandBytes;
     }
 
     long lastId() {
@@ -70,7 +91,7 @@ final class TimerQueue {
     }
 
     /**
-     * Adds a timer, and returns its id.
+     * Adds a timer as released builds do, and returns its id.
      *
      * @throws CommandException if the queue is full
      */
@@ -81,6 +102,51 @@ final class TimerQueue {
         }
         put(new Timer(++lastId, due, command));
         return lastId;
+    }
+
+    /** Adds a timer even if the queue is full, so that the running call can finish. Returns the timer's id. */
+    long addUsingReserve(long due, Command command) {
+        if (size() >= RESERVE_FACTOR * MAX_TIMERS
+                || command.encodedLength() > RESERVE_FACTOR * MAX_COMMAND_BYTES - commandBytes) {
+            // Only an Error makes the cluster undo what the call has changed so far.
+            throw new AssertionError(
+                    "a call has scheduled timers beyond " + RESERVE_FACTOR + " times the limit of " + limits());
+        }
+        put(new Timer(++lastId, due, command));
+        return lastId;
+    }
+
+    private static String limits() {
+        return MAX_TIMERS + " pending timers, or " + (MAX_COMMAND_BYTES >> 20) + " MiB of their arguments";
+    }
+
+    private boolean hasReached(double factor) {
+        return size() >= factor * MAX_TIMERS || commandBytes >= factor * MAX_COMMAND_BYTES;
+    }
+
+    /** Refuses a method from now on, if its call has enlarged the queue up to a limit or beyond. */
+    void refuseIfGrown(String method, int sizeBefore, int bytesBefore) {
+        if ((size() >= MAX_TIMERS && size() > sizeBefore)
+                || (commandBytes >= MAX_COMMAND_BYTES && commandBytes > bytesBefore)) {
+            refusedMethods.add(method);
+            encoded = null;
+        }
+    }
+
+    /** Throws a {@link CommandException} if a client's call of a method must not begin. */
+    void admitWrite(String method) {
+        if (!refusedMethods.isEmpty() && refusedMethods.contains(method)) {
+            throw new CommandException(
+                    "TIMERSFULL '" + method + "' adds timers, and the service has reached its limit of " + limits()
+                            + "; nothing was done: try again when timers have run or are cancelled");
+        }
+    }
+
+    /** Like {@link #admitWrite}, for a timer's call. */
+    void admitTimer(String method) {
+        if (hasReached(TIMER_CALL_FACTOR)) {
+            admitWrite(method);
+        }
     }
 
     private void put(Timer timer) {
@@ -98,6 +164,9 @@ final class TimerQueue {
         }
         inOrder.remove(timer);
         commandBytes -= timer.command().encodedLength();
+        if (!hasReached(1)) {
+            refusedMethods.clear();
+        }
         encoded = null;
         return true;
     }
@@ -106,7 +175,9 @@ final class TimerQueue {
     byte[] encode() {
         if (encoded == null) {
             int length = HEADER_BYTES + TIMER_BYTES * byId.size() + commandBytes;
-            ByteBuffer out = ByteBuffer.allocate(Integer.BYTES + length);
+            byte[] refused = encodeRefusedMethods();
+            ByteBuffer out =
+                    ByteBuffer.allocate(refused.length + Integer.BYTES + length).put(refused);
             out.putInt(length).putLong(lastId).putInt(singleTimerTicks);
             for (Timer timer : inOrder) {
                 timer.command().encode(out.putLong(timer.id()).putLong(timer.due()));
@@ -116,15 +187,37 @@ final class TimerQueue {
         return encoded;
     }
 
-    static TimerQueue read(DataInput in) throws IOException {
-        int length = in.readInt();
-        if (length < HEADER_BYTES || length > HEADER_BYTES + TIMER_BYTES * MAX_TIMERS + MAX_COMMAND_BYTES) {
+    private byte[] encodeRefusedMethods() {
+        if (refusedMethods.isEmpty()) {
+            return new byte[0];
+        }
+        ByteBuffer out = ByteBuffer.allocate(2 * Integer.BYTES
+                + refusedMethods.stream()
+                        .mapToInt(name -> Short.BYTES + name.length())
+                        .sum());
+        out.putInt(REFUSED_METHODS).putInt(refusedMethods.size());
+        refusedMethods.forEach(
+                name -> out.putShort((short) name.length()).put(name.getBytes(StandardCharsets.US_ASCII)));
+        return out.array();
+    }
+
+    /** Reads the encoded form, whose first four bytes the caller has read. */
+    static TimerQueue read(int first, DataInput in) throws IOException {
+        TimerQueue queue = new TimerQueue();
+        int length = first;
+        if (first == REFUSED_METHODS) {
+            for (int left = in.readInt(); left > 0; left--) {
+                queue.refusedMethods.add(in.readUTF());
+            }
+            length = in.readInt();
+        }
+        if (length < HEADER_BYTES
+                || length > HEADER_BYTES + RESERVE_FACTOR * (TIMER_BYTES * MAX_TIMERS + MAX_COMMAND_BYTES)) {
             throw new IOException("the saved timers are damaged: their length is " + length);
         }
         byte[] bytes = new byte[length];
         in.readFully(bytes);
         ByteBuffer content = ByteBuffer.wrap(bytes);
-        TimerQueue queue = new TimerQueue();
         queue.lastId = content.getLong();
         queue.singleTimerTicks = content.getInt();
         try {

@@ -4,9 +4,11 @@ import dev.huck.raft.api.CommitPoint;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.internal.SnapshotWithTimers;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutput;
+import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,32 +16,72 @@ import java.io.PushbackInputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Saves timers in front of a snapshot's data, and in front of the engine's state in a commit point. Nothing is added
- * for a service that has never had a timer.
+ * Saves timers and idempotency keys in front of a snapshot's data, and in front of the engine's state in a commit point. Nothing is added
+ * for a service that has no keys, and has never had a timer.
  */
 final class TimerStorage {
     /** It is long, because a store's snapshot may begin with any bytes. As a length of JSON, it is negative. */
     private static final byte[] MAGIC = "\u00ffhuck timers 1\u00ff\n".getBytes(StandardCharsets.ISO_8859_1);
 
-    /** The timers, and what they were saved in front of. */
-    record Split<T>(TimerQueue timers, T rest) {}
+    /** Announces keys before the timers. Builds that know only timers refuse this value as their length. */
+    private static final int KEYS = -2;
+
+    /** The timers and keys, and what they were saved in front of. */
+    record Split<T>(TimerQueue timers, List<IdempotencyKeys.Outcome> keys, T rest) {}
+
+    /** The timers and keys at one log index. Immutable. */
+    static final class Captured {
+        static final Captured EMPTY = new Captured(new TimerQueue(), List.of());
+
+        private final byte[] timers;
+        private final List<IdempotencyKeys.Outcome> keys;
+        private final boolean isUsed;
+
+        Captured(TimerQueue timers, List<IdempotencyKeys.Outcome> keys) {
+            this.timers = timers.encode();
+            this.keys = keys;
+            isUsed = timers.isUsed() || !keys.isEmpty();
+        }
+
+        TimerQueue timers() throws IOException {
+            DataInput in = new DataInputStream(new ByteArrayInputStream(timers));
+            return TimerQueue.read(in.readInt(), in);
+        }
+
+        List<IdempotencyKeys.Outcome> keys() {
+            return keys;
+        }
+
+        private void writeTo(DataOutput out) throws IOException {
+            out.write(MAGIC);
+            if (!keys.isEmpty()) {
+                out.writeInt(KEYS);
+                IdempotencyKeys.write(keys, out);
+            }
+            out.write(timers);
+        }
+    }
 
     private TimerStorage() {}
 
-    /** Returns a snapshot that also has the timers as they are now. */
-    static Snapshot addTo(Snapshot data, TimerQueue timers) {
-        if (!timers.isUsed() || data.isDisabled()) {
+    /** Returns a snapshot that also has the timers and keys. */
+    static Snapshot addTo(Snapshot data, Captured captured) {
+        return captured.isUsed ? prepend(captured::writeTo, data) : data;
+    }
+
+    /** Returns a snapshot that writes a header before the data. */
+    static Snapshot prepend(Snapshot header, Snapshot data) {
+        if (data.isDisabled()) {
             return data;
         }
-        byte[] encoded = timers.encode();
         return new SnapshotWithTimers() {
             @Override
             public void writeTo(DataOutput out) throws IOException {
-                out.write(MAGIC);
-                out.write(encoded);
+                header.writeTo(out);
                 data.writeTo(out);
             }
 
@@ -66,10 +108,16 @@ final class TimerStorage {
                     whole.unread(next);
                 }
                 whole.unread(MAGIC, 0, matched);
-                return new Split<>(new TimerQueue(), new DataInputStream(whole));
+                return new Split<>(new TimerQueue(), List.of(), new DataInputStream(whole));
             }
         }
-        return new Split<>(TimerQueue.read(snapshot), snapshot);
+        return read(snapshot);
+    }
+
+    private static Split<DataInput> read(DataInput in) throws IOException {
+        int first = in.readInt();
+        List<IdempotencyKeys.Outcome> keys = first == KEYS ? IdempotencyKeys.read(in) : List.of();
+        return new Split<>(TimerQueue.read(first == KEYS ? in.readInt() : first, in), keys, in);
     }
 
     @SuppressWarnings("InputStreamSlowMultibyteRead") // DataInput has no read that stops at the end of the input
@@ -90,15 +138,25 @@ final class TimerStorage {
      * Returns a commit point that also has the timers. It ends with a checksum, as the engine's state does, so an older
      * engine reports a newer format instead of damage.
      */
-    static CommitPoint addTo(CommitPoint point, TimerQueue timers) {
-        if (!timers.isUsed()) {
+    static CommitPoint addTo(CommitPoint point, Captured captured) throws IOException {
+        if (!captured.isUsed) {
             return point;
         }
-        byte[] encoded = timers.encode();
+        byte[] bytes = encode(point, captured);
+        ByteBuffer.wrap(bytes).putInt(bytes.length - Integer.BYTES, checksum(bytes));
+        return CommitPoint.of(point.index(), bytes);
+    }
+
+    /** Leaves room for the checksum. */
+    private static byte[] encode(CommitPoint point, Captured captured) throws IOException {
         byte[] nodeState = point.nodeState();
-        ByteBuffer out = ByteBuffer.allocate(MAGIC.length + encoded.length + nodeState.length + Integer.BYTES);
-        out.put(MAGIC).put(encoded).put(nodeState).putInt(checksum(out.array()));
-        return CommitPoint.of(point.index(), out.array());
+        ByteArrayOutputStream bytes =
+                new ByteArrayOutputStream(MAGIC.length + captured.timers.length + nodeState.length + Integer.BYTES);
+        DataOutputStream out = new DataOutputStream(bytes);
+        captured.writeTo(out);
+        out.write(nodeState);
+        out.writeInt(0);
+        return bytes.toByteArray();
     }
 
     /** Reads the timers of a stored commit point, if it has any. */
@@ -106,13 +164,14 @@ final class TimerStorage {
         byte[] bytes = stored.nodeState();
         int end = bytes.length - Integer.BYTES;
         if (end < MAGIC.length || !Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
-            return new Split<>(new TimerQueue(), stored);
+            return new Split<>(new TimerQueue(), List.of(), stored);
         }
         if (ByteBuffer.wrap(bytes).getInt(end) != checksum(bytes)) {
             throw new IOException("its commit point is damaged");
         }
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes, MAGIC.length, end - MAGIC.length));
-        return new Split<>(TimerQueue.read(in), CommitPoint.of(stored.index(), in.readAllBytes()));
+        Split<DataInput> saved = read(in);
+        return new Split<>(saved.timers(), saved.keys(), CommitPoint.of(stored.index(), in.readAllBytes()));
     }
 
     private static int checksum(byte[] bytes) {

@@ -297,7 +297,7 @@ class AddedFieldsTest {
                         now.writes(),
                         now.types(),
                         new TreeMap<>(Map.of("items[].weight", "long", "sales[]", "long")),
-                        null)
+                        null, null, 0, 0)
                 .toJson();
         assertEquals("", conflicts(ofFourthRelease, new ReleasedWithVersion()));
         for (String recorded : List.of(now.toJson(), ofFourthRelease, "")) {
@@ -320,7 +320,9 @@ class AddedFieldsTest {
         New till = new New();
         Machine machine = Machines.of(Till.class, till);
         ((VersionAware) machine)
-                .setVersionInUse(1, new ServiceSchema(1, old.writes(), old.types(), old.stateFields(), null).toJson());
+                .setVersionInUse(
+                        1,
+                        new ServiceSchema(1, old.writes(), old.types(), old.stateFields(), null, null, 0, 0).toJson());
         till.sell("tea");
         New restored = new New();
         restore(Machines.of(Till.class, restored), snapshot(machine));

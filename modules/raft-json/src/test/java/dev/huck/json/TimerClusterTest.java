@@ -132,7 +132,7 @@ class TimerClusterTest {
 
     private static void tickWithBug(ServiceMachine real, TermAwareAlarms state, WriteContext context)
             throws IOException {
-        TimerQueue queue = real.timers.queue();
+        TimerQueue queue = real.executor.timers().queue();
         TimerQueue.Timer first = queue.first();
         if (first != null && state.lastTickTerm != 0 && state.lastTickTerm != context.term()) {
             queue.add(first.due(), first.command());

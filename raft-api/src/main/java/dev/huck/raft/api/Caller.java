@@ -54,6 +54,15 @@ public interface Caller {
     }
 
     /**
+     * The user as which the client is authenticated.
+     *
+     * @return the user's name; {@code default} for a client that has not logged in, and for a {@link Node#client}
+     */
+    default String user() {
+        return "default";
+    }
+
+    /**
      * The version of RESP that the client has negotiated.
      *
      * @return 2 or 3

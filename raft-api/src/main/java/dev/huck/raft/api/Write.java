@@ -20,4 +20,11 @@ public @interface Write {
      * @return one sentence; empty by default
      */
     String value() default "";
+
+    /**
+     * Keeps the method from clients, whatever their permissions. Timers and {@linkplain LeaderTask leader tasks} can call it.
+     *
+     * @return false by default
+     */
+    boolean internal() default false;
 }

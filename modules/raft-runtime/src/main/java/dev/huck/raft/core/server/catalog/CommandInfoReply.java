@@ -22,6 +22,7 @@ public final class CommandInfoReply {
             "no_resend",
             "in_session",
             "any_user",
+            "carries_command",
             "may_replicate",
             "never_queued",
             "patterns_only",

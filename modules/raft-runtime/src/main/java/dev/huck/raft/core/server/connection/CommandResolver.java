@@ -63,6 +63,13 @@ final class CommandResolver {
         if (spec != null && !spec.arity().accepts(command.count())) {
             return arityError(spec, command);
         }
+        if (carriesCommand(spec) && command.count() > 1) {
+            Command call = command.carried(1);
+            CommandSpec called = context.machine().commands().spec(call);
+            if (called != null && !carriesCommand(called)) {
+                return refusal(call, CommandLookup.NOT_FOUND, called, user, isInTransaction);
+            }
+        }
         Command meant = lookup.isFound() ? null : asGroupCommand(command);
         AclScope scope = meant == null
                 ? AclScope.of(spec, command, user.group())
@@ -75,6 +82,11 @@ final class CommandResolver {
         CommandLookup inner = commands.lookUp(carried);
         // A session can't carry a built-in command, so the node refuses that command anyway.
         return inner.isBuiltIn() ? null : refusal(carried, inner, specOf(carried, inner), user, isInTransaction);
+    }
+
+    /** Whether a command only runs the command that follows its first argument, and so needs just that command's rights. */
+    private static boolean carriesCommand(@Nullable CommandSpec spec) {
+        return spec != null && spec.flags().contains("carries_command");
     }
 
     /** Returns the {@code RAFT GROUP} command that a state machine's command stands for; null if there is none. */

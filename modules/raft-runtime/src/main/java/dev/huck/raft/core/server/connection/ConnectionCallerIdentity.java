@@ -106,7 +106,9 @@ public final class ConnectionCallerIdentity implements Caller {
         return user == null || user.isAuthenticated();
     }
 
+    @Override
     public String user() {
+        wasInspected = true;
         ConnectionPrincipal user = principal;
         return user == null ? AclUser.DEFAULT : user.displayName();
     }

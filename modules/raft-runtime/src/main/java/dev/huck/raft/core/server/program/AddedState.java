@@ -25,11 +25,12 @@ public final class AddedState {
 
     private AddedState() {}
 
-    /** Tells a state machine which version a configuration uses, and which schema is recorded. */
+    /** Tells a state machine which versions a configuration uses, and which schema is recorded. */
     public static void setVersion(Machine machine, Configuration configuration, SchemaTable schemas) {
         if (!configuration.members().isEmpty()) {
             machine.capability(VersionAware.class)
                     .ifPresent(aware -> aware.setVersionInUse(configuration.machine(), schemas.recorded()));
+            MachineWrappers.protocol(machine).ifPresent(aware -> aware.setPeerProtocol(configuration.protocol()));
         }
     }
 

@@ -11,6 +11,7 @@ import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.TimerOutcomes;
 import dev.huck.raft.api.UnescapedErrors;
 import dev.huck.raft.api.VersionAware;
+import dev.huck.raft.api.internal.ProtocolAware;
 import dev.huck.raft.api.internal.SnapshotWithTimers;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +23,8 @@ import java.util.stream.Stream;
  * {@link Machine} does not pass {@link Machine#capability} on, but its {@linkplain CommandTable#owner command table} still names
  * that state machine.
  *
- * <p>Behind such a wrapper, the node uses only the schema and the timers' outcomes, which merely check the program. The other
+ * <p>Behind such a wrapper, the node uses only the schema and the timers' outcomes, which merely check the program,
+ * and passes on the peer protocol, which changes nothing beside a released engine. The other
  * capabilities would change the state or the replies that the same program has with a released engine.
  */
 public final class MachineWrappers {
@@ -44,6 +46,10 @@ public final class MachineWrappers {
 
     private static <T> Optional<T> findEvenIfHidden(Machine machine, Class<T> type) {
         return machine.capability(type).or(() -> hidden(machine).flatMap(owner -> owner.capability(type)));
+    }
+
+    static Optional<ProtocolAware> protocol(Machine machine) {
+        return findEvenIfHidden(machine, ProtocolAware.class);
     }
 
     static Optional<SchemaAware> schema(Machine machine) {

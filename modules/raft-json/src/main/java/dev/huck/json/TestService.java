@@ -1,0 +1,242 @@
+package dev.huck.json;
+
+import dev.huck.raft.api.Caller;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.TimerOutcomes;
+import dev.huck.raft.api.WriteContext;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the implementation of a {@linkplain Machines#of typed service} in a unit test, on the calling thread and without a node:
+ *
+ * <pre>{@code
+ * TestService<Seats> test = TestService.of(Seats.class, new Hall());
+ * test.proxy().hold(7, Duration.ofMinutes(10));
+ * test.advance(Duration.ofMinutes(10));
+ * assertEquals(List.of(new Released(7)), test.events(Released.class));
+ * }</pre>
+ *
+ * <p>Arguments, results and events are encoded as in a cluster, but an undeclared exception reaches the test unchanged. The
+ * service runs in its newest version, with the same random numbers in every run. Not thread-safe.
+ *
+ * @param <T> the service's interface
+ */
+public final class TestService<T> {
+    private static final Instant DEFAULT_START = Instant.parse("2030-01-01T00:00:00Z");
+
+    private final Class<T> type;
+    private final ServiceInterface service;
+    private final ServiceMachine machine;
+    private final Context context = new Context();
+    private final List<Object> events = new ArrayList<>();
+    private final RandomGenerator random = new Random(0);
+    private long index;
+    private long nanos;
+
+    private TestService(Class<T> type, T implementation, Instant start) {
+        this.type = type;
+        machine = (ServiceMachine) Machines.of(type, implementation);
+        machine.setPeerProtocol(ServiceCommands.KEYS_PROTOCOL);
+        service = ServiceInterface.of(type);
+        nanos = Duration.between(Instant.EPOCH, start).toNanos();
+    }
+
+    /**
+     * Starts a service with its clock at the beginning of the year 2030.
+     *
+     * @param service the interface
+     * @param implementation the initial state, which the test may inspect; the test opens and closes a {@code DiskState} itself
+     * @param <T> the interface
+     * @return the running service
+     * @throws dev.huck.raft.api.HuckException.StartFailed if {@link Machines#of} refuses the service
+     */
+    public static <T> TestService<T> of(Class<T> service, T implementation) {
+        return of(service, implementation, DEFAULT_START);
+    }
+
+    /**
+     * Like {@link #of(Class, Object)}, with the clock at a given time.
+     *
+     * @param service the interface
+     * @param implementation the initial state
+     * @param start the first time
+     * @param <T> the interface
+     * @return the running service
+     */
+    public static <T> TestService<T> of(Class<T> service, T implementation, Instant start) {
+        return new TestService<>(service, implementation, start);
+    }
+
+    /**
+     * Returns a proxy whose calls come from the user {@code default}.
+     *
+     * @return the proxy, which refuses internal methods as a node does
+     */
+    public T proxy() {
+        return proxy(Caller.NONE.user());
+    }
+
+    /**
+     * Returns a proxy whose calls come from a user.
+     *
+     * @param user what {@link CallContext#caller} returns
+     * @return the proxy
+     */
+    public T proxy(String user) {
+        InvocationHandler handler = (proxy, method, arguments) -> invoke(user, proxy, method, arguments == null ? new Object[0] : arguments);
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type},
+                (proxy, method, arguments) -> KotlinClass.isKotlin(method.getDeclaringClass())
+                        ? KotlinCalls.invoke(handler, service.find(method) != null, proxy, method, arguments)
+                        : handler.invoke(proxy, method, arguments)));
+    }
+
+    /**
+     * Returns the service's time, which only {@link #advance} changes.
+     *
+     * @return the time
+     */
+    public Instant now() {
+        return context.now();
+    }
+
+    /**
+     * Moves the clock forward, and runs each timer that becomes due, at its own time.
+     *
+     * @param time zero runs only the timers that are due already
+     * @throws AssertionError if a timer's call fails, which a node would only log; the clock then stays at that timer's time
+     * @throws IllegalArgumentException if the time is negative
+     */
+    public void advance(Duration time) {
+        if (time.isNegative()) {
+            throw new IllegalArgumentException("replicated time never goes back, so it can't advance by " + time);
+        }
+        long end = Math.addExact(nanos, time.toNanos());
+        while (machine.nextTick() <= end) {
+            nanos = Math.max(nanos, machine.nextTick());
+            tick();
+        }
+        nanos = end;
+    }
+
+    private void tick() {
+        index++;
+        try {
+            machine.tick(context);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        for (TimerOutcomes.Outcome outcome : machine.outcomesOfLastTick()) {
+            if (outcome.error() != null) {
+                throw new AssertionError("a timer's call of '" + outcome.command().name() + "' has failed: " + outcome.error());
+            }
+        }
+    }
+
+    /**
+     * Returns the events that the service has emitted so far.
+     *
+     * @param kind the type that {@code @Emits} names, or a subclass to get only those events; {@code byte[]} without {@code @Emits}
+     * @param <E> that type
+     * @return the events, oldest first
+     */
+    public <E> List<E> events(Class<E> kind) {
+        return events.stream().filter(kind::isInstance).map(kind::cast).toList();
+    }
+
+    /**
+     * Runs the {@link AfterRecovery} method, as a restore from a backup does.
+     *
+     * @throws IllegalStateException if the service has no such method
+     */
+    public void recover() {
+        Command write = machine.afterBackup()
+                .orElseThrow(() -> new IllegalStateException(type.getSimpleName() + " has no @AfterRecovery method"));
+        index++;
+        try {
+            machine.commands().run(context, write, new StoredReply());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private @Nullable Object invoke(String user, Object proxy, Method method, Object[] arguments) throws Throwable {
+        ServiceMethod called = service.find(method);
+        if (called == null) {
+            return ServiceInvocationHandler.invokeLocally(type, proxy, method, arguments);
+        }
+        Command command = called.toCommand(arguments);
+        if (!called.isAsynchronous()) {
+            return call(user, called, command);
+        }
+        try {
+            return CompletableFuture.completedFuture(call(user, called, command));
+        } catch (Exception e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private @Nullable Object call(String user, ServiceMethod method, Command command) throws Throwable {
+        method.check(command);
+        index += method.isWrite() ? 1 : 0;
+        CallEnvelope envelope = new CallEnvelope(service.callerSince() == 0 ? null : user, null, command);
+        StoredReply reply = new StoredReply();
+        try {
+            machine.commands().run(context, envelope.toCommand(), reply);
+        } catch (CommandException e) {
+            reply.error(String.valueOf(e.getMessage()));
+        }
+        return method.fromResult(reply.toResult());
+    }
+
+    private final class Context implements WriteContext {
+        @Override
+        public long index() {
+            return index;
+        }
+
+        @Override
+        public long nanos() {
+            return nanos;
+        }
+
+        @Override
+        public long term() {
+            return 1;
+        }
+
+        @Override
+        public int ordinal() {
+            return 0;
+        }
+
+        @Override
+        public int version() {
+            return machine.versions().newest();
+        }
+
+        @Override
+        public RandomGenerator random() {
+            return random;
+        }
+
+        @Override
+        public long emit(byte[] event) {
+            ServiceEvents typed = service.events();
+            events.add(typed == null ? event.clone() : typed.decode(event));
+            return events.size();
+        }
+    }
+}
