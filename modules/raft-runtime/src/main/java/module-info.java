@@ -54,6 +54,8 @@ module dev.huck.raft.runtime {
             dev.huck.raft.testkit;
     exports dev.huck.raft.core.server.machine to
             dev.huck.raft.core;
+    exports dev.huck.raft.core.server.feed to
+            dev.huck.raft.core;
     exports dev.huck.raft.core.server.session to
             dev.huck.raft.core;
     exports dev.huck.raft.core.server.program to

@@ -2,6 +2,7 @@ package dev.huck.client;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.internal.FeedReads;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
@@ -65,7 +66,7 @@ final class CommandCategories {
     boolean isBlocking(Command command) {
         Set<String> listed = blocking;
         if (!contains(listed == null ? KNOWN_BLOCKING_COMMANDS : listed, command)) {
-            return false;
+            return FeedReads.isBlocking(command);
         }
         boolean isStreamRead = command.name().equals("xread") || command.name().equals("xreadgroup");
         return !isStreamRead || IntStream.range(0, command.count()).anyMatch(i -> command.is(i, "block"));

@@ -96,11 +96,12 @@ public final class Feed<E> {
     private List<FeedEvent<E>> decode(long after, Result reply) {
         List<FeedEvent<E>> events = new ArrayList<>();
         long previous = after;
-        for (Result element : ((Result.Array) reply).elements()) {
-            List<Result> pair = ((Result.Array) element).elements();
-            long position = Long.parseLong(pair.get(0).asString());
+        List<Result> elements = ((Result.Array) reply).elements();
+        for (int i = 0; i < elements.size(); i += 2) {
+            long position = Long.parseLong(elements.get(i).asString());
             try {
-                events.add(new FeedEvent<>(position, previous, decoder.apply(((Result.Bulk) pair.get(1)).bytes())));
+                events.add(new FeedEvent<>(
+                        position, previous, decoder.apply(((Result.Bulk) elements.get(i + 1)).bytes())));
             } catch (RuntimeException e) {
                 if (events.isEmpty()) {
                     throw new IllegalStateException("at position " + position + " of the feed: " + e.getMessage(), e);

@@ -12,6 +12,7 @@ import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
 import dev.huck.raft.core.model.entry.EntryCommandReader;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.feed.ReplicatedFeed;
 import dev.huck.raft.core.server.machine.AppliedWriteContext;
 import dev.huck.raft.core.server.machine.PendingMessages;
 import dev.huck.raft.core.server.machine.PendingSignals;
@@ -35,7 +36,8 @@ final class StateMachineHarness {
             SubscriberCountTable::new,
             null,
             new PendingSignals(topic -> false),
-            new PendingMessages(message -> false, new SharedBudget(0)));
+            new PendingMessages(message -> false, new SharedBudget(0)),
+            ReplicatedFeed::new);
     private final ExactlyOneReplyGuard discardedReply = new ExactlyOneReplyGuard(() -> {});
     private final StateDigest digest = new StateDigest();
     private long index;

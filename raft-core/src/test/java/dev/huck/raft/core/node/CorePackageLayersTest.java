@@ -53,7 +53,7 @@ class CorePackageLayersTest {
             consensus consensus.invariant
             engine engine.reply
             server.request server.proxy
-            server.acl server.catalog server.session server.program server.machine server.divergence server.queue server.pubsub
+            server.acl server.catalog server.session server.feed server.program server.machine server.divergence server.queue server.pubsub
             server.blocking server.forwarding server.proposal server.apply server.connection server.command
             replica.recovery replica.wire replica.peer replica.bootstrap replica.monitor replica.membership
             replica.loop

@@ -9,10 +9,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Reads the state machine's metrics on its thread. At most one read waits for that thread. Thread-safe. */
+/** Reads the metrics of the state machine and its feed on the state machine's thread. At most one read waits for that thread. Thread-safe. */
 final class MachineMetricsReader {
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     private static final long TIMEOUT_MILLIS = 1_000;
@@ -32,7 +33,9 @@ final class MachineMetricsReader {
             pending = started;
             runner.execute(() -> {
                 clearPending();
-                List<Metric> metrics = measure(machine.get());
+                List<Metric> metrics = Stream.concat(
+                                measure(machine.get()).stream(), runner.feedReader().measurements().stream())
+                        .toList();
                 runner.health().runCallback(() -> started.complete(metrics));
             });
         }

@@ -164,8 +164,9 @@ final class UpgradeCheck {
             if (!isSame(expected.get(i), actual.get(i))) {
                 String before = describe(expected.get(i).reply());
                 String after = describe(actual.get(i).reply());
-                String results =
-                        before.equals(after) ? "another result" : before + " with the old program, and " + after;
+                String results = before.equals(after)
+                        ? "another result or other events"
+                        : before + " with the old program, and " + after;
                 throw new UnsafeChangeException(lastWrite + " gives " + results + " with the new one" + ADVICE);
             }
         }

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 /** Passes archived entries to an {@link EntryExecutor} on the calling thread, without clients, peers or a log. */
 public final class LogReplayer {
     private final ReplicatedState state;
+    private final AppliedWriteContext reused;
     private final WriteExecutor writes;
     private final EntryExecutor executor;
     /** The position within its entry of the command that ran last. */
@@ -75,7 +76,7 @@ public final class LogReplayer {
                 },
                 unblocked -> {},
                 new SubscriptionRegistry());
-        AppliedWriteContext reused = runner.newContext(new PendingMessages(message -> false, none));
+        this.reused = runner.newContext(new PendingMessages(message -> false, none));
         this.executor = new EntryExecutor(state, writes, reused, waker, (call, context) -> {
             ordinal = context.ordinal();
             context.observer().begin(false);
@@ -99,7 +100,7 @@ public final class LogReplayer {
         writes.onTimer(timer -> {
             String error = timer.error();
             Result reply = error == null ? new Result.Simple("OK") : new Result.Error(error);
-            long hash = error == null ? timer.resultHash() : 0;
+            long hash = reused.withEvents(error == null ? timer.resultHash() : 0);
             results.onResult(timer.command(), ordinal, reply, hash, hash);
         });
     }
@@ -107,7 +108,12 @@ public final class LogReplayer {
     private void report(Command command, ExactlyOneReplyGuard guard) {
         if (listener != null && replies != null) {
             for (Answer answer : replies.take()) {
-                listener.onResult(command, ordinal, answer.result(), guard.resultHash(), guard.alternateHash());
+                listener.onResult(
+                        command,
+                        ordinal,
+                        answer.result(),
+                        reused.withEvents(guard.resultHash()),
+                        reused.withEvents(guard.alternateHash()));
             }
         }
     }

@@ -65,6 +65,7 @@ final class StateMachineComponents {
     final KeyTracker keyTracker;
     final StaleCacheWatchdog cacheWatchdog;
     final ReadBarrier readBarrier;
+    final FeedReader feedReader;
     final ReplyScheduler replyScheduler;
     final ShortReadRunner shortReads;
     final SubscriberCountReporter subscriberReporter;
@@ -117,6 +118,7 @@ final class StateMachineComponents {
                 new ReadExecutor(shared.host(), pending, state, proposer, times, tickScheduler, keyTracker);
         cacheWatchdog = new StaleCacheWatchdog(keyTracker, state, reads.staleness(), proposer, env::nanoTime, inbox);
         readBarrier = new ReadBarrier(env, thread, reads.staleness(), proposer, timeout);
+        feedReader = new FeedReader(state, readBarrier, inbox);
         replyScheduler = new ReplyScheduler(
                 state, proposer, inbox, env, pending, dispatcher, reads, times, deliveryAcks, keyTracker);
 

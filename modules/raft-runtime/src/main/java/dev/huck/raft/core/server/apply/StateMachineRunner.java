@@ -221,6 +221,10 @@ public final class StateMachineRunner implements RequestOutcomes {
         return parts.readBarrier;
     }
 
+    public FeedReader feedReader() {
+        return parts.feedReader;
+    }
+
     /** Returns the directory of groups. Thread-safe. */
     public PublishedGroupDirectory directory() {
         return parts.directory;
@@ -562,6 +566,7 @@ public final class StateMachineRunner implements RequestOutcomes {
                 replicator.applied(appliedIndex);
                 parts.heap.applied(appliedIndex);
                 appliedListener.run();
+                parts.feedReader.onApplied();
                 parts.divergenceDetector.onApplied();
                 parts.tickScheduler.scheduleNextTick();
             }

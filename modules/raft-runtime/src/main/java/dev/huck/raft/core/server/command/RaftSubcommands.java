@@ -45,6 +45,7 @@ final class RaftSubcommands {
                 this::transfer);
         ReadConsistencyCommands.declare(table);
         ClientSessionCommands.declare(table);
+        FeedCommands.declare(table);
         GroupCommands.declare(table);
         HealthCommands.declare(table);
         VersionCommands.declare(table);

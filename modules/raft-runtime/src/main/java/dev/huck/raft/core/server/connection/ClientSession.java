@@ -125,6 +125,10 @@ public final class ClientSession
         }
     }
 
+    String selectedGroup() {
+        return selectedGroup;
+    }
+
     /** Notes the client's group, so that the client is disconnected if its user loses that group. Thread-safe. */
     public void onGroupSelected(String group) {
         selectedGroup = group;

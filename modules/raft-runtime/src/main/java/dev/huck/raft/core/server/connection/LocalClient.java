@@ -7,6 +7,7 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.internal.DeadlockCheckedFuture;
+import dev.huck.raft.api.internal.FeedReads;
 import dev.huck.raft.api.internal.ForwardingAware;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
@@ -59,6 +60,7 @@ public final class LocalClient implements InternalClient, ForwardingAware {
     private final GroupChannel commands;
 
     private final StateMachineRunner runner;
+    private final FeedReadClients feedReads;
     /** Whether this client acts for a remote client, which can log in. */
     private final boolean isProxy;
 
@@ -93,6 +95,7 @@ public final class LocalClient implements InternalClient, ForwardingAware {
             @Nullable ConnectionPrincipal principal) {
         this.remote = remote;
         this.runner = runner;
+        this.feedReads = new FeedReadClients(() -> new LocalClient(context, runner));
         this.isProxy = principal != null;
         this.session = new ClientSession(new InProcessConnection(), context, runner, kind, principal);
         this.commands = session.home();
@@ -248,6 +251,18 @@ public final class LocalClient implements InternalClient, ForwardingAware {
     }
 
     private <T> CompletionStage<T> submit(Command command, @Nullable ReadOptions options, Function<Answer, T> convert) {
+        if (!isProxy && FeedReads.isBlocking(command) && !closed) {
+            return feedReads.run(selectedGroup(), other -> other.submitInOrder(command, options, convert));
+        }
+        return submitInOrder(command, options, convert);
+    }
+
+    String selectedGroup() {
+        return session.selectedGroup();
+    }
+
+    private <T> CompletionStage<T> submitInOrder(
+            Command command, @Nullable ReadOptions options, Function<Answer, T> convert) {
         PendingAnswer<T> pending = new PendingAnswer<>(new DeadlockCheckedFuture<>(isOnNeededThread), convert);
         List<PendingAnswer<?>> answered;
         lock.lock();
@@ -348,6 +363,7 @@ public final class LocalClient implements InternalClient, ForwardingAware {
             pendingAnswers.clear();
         }
         commands.context().connections().unregisterInProcess(this);
+        feedReads.close();
         complete(left);
     }
 

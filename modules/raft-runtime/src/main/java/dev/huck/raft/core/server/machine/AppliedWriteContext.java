@@ -4,7 +4,9 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Permission;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.core.engine.reply.DeterministicHash;
 import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
+import dev.huck.raft.core.server.feed.ReplicatedFeed;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -49,8 +51,12 @@ public final class AppliedWriteContext implements WriteContext {
     private @Nullable Supplier<List<Command>> pushBackWrites;
     private @Nullable Command deliveryAck;
 
+    /** The hash of the events that the current command has emitted; 0 if it has emitted none. */
+    private long eventsHash;
+
     private final PendingSignals signals;
     private final PendingMessages messages;
+    private final Supplier<ReplicatedFeed> feed;
     private final ToIntFunction<PublishedMessage> subscribers;
     private final Supplier<SubscriberCountTable> clusterCounts;
     private final @Nullable ApplyTimeAclChecker permissions;
@@ -67,7 +73,9 @@ public final class AppliedWriteContext implements WriteContext {
             Supplier<SubscriberCountTable> clusterCounts,
             @Nullable ApplyTimeAclChecker permissions,
             PendingSignals signals,
-            PendingMessages messages) {
+            PendingMessages messages,
+            Supplier<ReplicatedFeed> feed) {
+        this.feed = feed;
         this.signals = signals;
         this.messages = messages;
         this.clusterCounts = clusterCounts;
@@ -110,6 +118,7 @@ public final class AppliedWriteContext implements WriteContext {
         // Each command of an entry has its own time, so time advances with every command.
         nanos = Math.max(entryStamp + toOrdinal, nanos + 1);
         random = null;
+        eventsHash = 0;
     }
 
     /**
@@ -272,6 +281,18 @@ public final class AppliedWriteContext implements WriteContext {
     @Override
     public boolean isAwaited(byte[] topic) {
         return signals.isAwaited(topic);
+    }
+
+    @Override
+    public long emit(byte[] event) {
+        long position = feed.get().events().append(event.clone(), term, nanos);
+        eventsHash = DeterministicHash.mix(DeterministicHash.mix(eventsHash, position), event, 0, event.length);
+        return position;
+    }
+
+    /** Adds the current command's events to the hash of its result, so that replicas and replays compare the events too. */
+    public long withEvents(long resultHash) {
+        return resultHash + eventsHash;
     }
 
     @Override

@@ -40,7 +40,9 @@ public final class CommittedCommandRunner {
     public AppliedWriteContext newContext(PendingMessages messages) {
         PendingSignals signals =
                 new PendingSignals(topic -> state.blockedCommands().isAwaited(topic));
-        return new AppliedWriteContext(subscribers, state::subscriberCounts, permissions, signals, messages);
+        return new AppliedWriteContext(
+                subscribers, state::subscriberCounts, permissions, signals, messages, () -> state.clients()
+                        .feed());
     }
 
     /** Returns the reply writer for commands whose client is not connected to this node. */
@@ -153,7 +155,7 @@ public final class CommittedCommandRunner {
             guard.abandon();
             return false;
         }
-        state.digest().result(guard.resultHash(), guard.alternateHash());
+        state.digest().result(context.withEvents(guard.resultHash()), context.withEvents(guard.alternateHash()));
         guard.end(command);
         return true;
     }

@@ -16,6 +16,7 @@ import dev.huck.raft.core.model.group.DirectoryCommands;
 import dev.huck.raft.core.server.acl.AclRuleException;
 import dev.huck.raft.core.server.acl.AclUserTable;
 import dev.huck.raft.core.server.acl.Latin1Strings;
+import dev.huck.raft.core.server.feed.ReplicatedFeed;
 import dev.huck.raft.core.server.session.SessionTable;
 import dev.huck.raft.core.server.session.SessionTable.ExecuteCommand;
 import dev.huck.raft.core.server.session.SessionTable.RejectCommand;
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
 
 /**
  * Builds and executes the log commands that Huck handles itself: client sessions, ticks, pub/sub messages and
- * subscriber counts, changes of ACL users and of groups, and the cancellation of blocked commands. A duplicate session command is detected
+ * subscriber counts, changes of ACL users, of groups and of the feed, and the cancellation of blocked commands. A duplicate session command is detected
  * here, at apply time, because the node that proposed the retry may not know about the original. State machine thread
  * only.
  */
@@ -232,6 +233,9 @@ public final class InternalLogCommands {
             } else if (SchemaAnnouncement.isAnnouncement(command)) {
                 state.announced(SchemaAnnouncement.decode(command));
                 reply.ok();
+            } else if (ReplicatedFeed.isChange(command)
+                    && state.configuration().protocol() >= ReplicatedFeed.MIN_PROTOCOL) {
+                state.clients().feed().apply(command, reply);
             } else if (isCompare(command)) {
                 reply.integer(context.index());
             } else if (FailedStepCommand.decode(command) != null) {

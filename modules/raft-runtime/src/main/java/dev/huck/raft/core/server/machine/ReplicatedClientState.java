@@ -1,10 +1,12 @@
 package dev.huck.raft.core.server.machine;
 
+import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.internal.SnapshotWithTimers;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupDirectoryCodec;
 import dev.huck.raft.core.server.acl.AclUserTable;
 import dev.huck.raft.core.server.acl.AppliedAclUserTable;
+import dev.huck.raft.core.server.feed.ReplicatedFeed;
 import dev.huck.raft.core.server.program.SchemaTable;
 import dev.huck.raft.core.server.session.SessionTable;
 import dev.huck.raft.core.server.session.SessionTableSnapshot;
@@ -15,13 +17,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The replicated state about clients: ACL users, sessions, blocked commands, subscriber counts, groups and schemas. In a snapshot, it
+ * The replicated state about clients: ACL users, sessions, blocked commands, subscriber counts, groups, schemas and the feed. In a snapshot, it
  * precedes the application's state.
  *
  * @param subscriberCounts the numbers of pub/sub subscribers
  * @param groups the other groups; empty except in the default group
  * @param schemas the schemas of the members' programs
  * @param timeLead how far replicated time is ahead of the clocks
+ * @param feed the emitted events and their consumers
  */
 public record ReplicatedClientState(
         SessionTable sessions,
@@ -30,7 +33,8 @@ public record ReplicatedClientState(
         SubscriberCountTable subscriberCounts,
         AppliedGroupDirectory groups,
         SchemaTable schemas,
-        AppliedTimeLead timeLead) {
+        AppliedTimeLead timeLead,
+        ReplicatedFeed feed) {
     /** Marks a {@link SnapshotWithTimers}. The section has no content: it only makes older builds refuse the file. */
     private static final byte TIMERS_FORMAT = 'T';
 
@@ -48,7 +52,8 @@ public record ReplicatedClientState(
                 new SubscriberCountTable(),
                 new AppliedGroupDirectory(GroupDirectory.EMPTY),
                 new SchemaTable(),
-                new AppliedTimeLead(0));
+                new AppliedTimeLead(0),
+                new ReplicatedFeed());
     }
 
     /** An immutable copy of the replicated client state, for a snapshot. */
@@ -59,8 +64,9 @@ public record ReplicatedClientState(
             Map<Long, SubscriberCountTable.MemberCounts> subscriberCounts,
             GroupDirectory groups,
             SchemaTable schemas,
-            long timeLead) {
-        /** Writes the groups, the lead, the schemas, the subscriber counts, the users, the blocked commands and the sessions, in this order. */
+            long timeLead,
+            Snapshot feed) {
+        /** Writes the groups, the lead, the feed, the schemas, the subscriber counts, the users, the blocked commands and the sessions, in this order. */
         public void writeTo(DataOutput out) throws IOException {
             writeTo(out, false);
         }
@@ -69,6 +75,7 @@ public record ReplicatedClientState(
         void writeTo(DataOutput out, boolean hasTimers) throws IOException {
             GroupDirectoryCodec.write(groups, out);
             AppliedTimeLead.write(timeLead, out);
+            feed.writeTo(out);
             if (hasTimers) {
                 out.writeByte(TIMERS_FORMAT);
             }
@@ -88,7 +95,8 @@ public record ReplicatedClientState(
                 subscriberCounts.capture(),
                 groups.get(),
                 schemas.capture(),
-                timeLead.get());
+                timeLead.get(),
+                feed.capture());
     }
 
     /**
@@ -107,6 +115,11 @@ public record ReplicatedClientState(
         long timeLead = 0;
         if (format == AppliedTimeLead.FORMAT) {
             timeLead = in.readLong();
+            format = in.readByte();
+        }
+        ReplicatedFeed feed = new ReplicatedFeed();
+        if (format == ReplicatedFeed.FORMAT) {
+            feed = ReplicatedFeed.read(in);
             format = in.readByte();
         }
         if (format == TIMERS_FORMAT) {
@@ -139,6 +152,7 @@ public record ReplicatedClientState(
                 subscriberCounts,
                 new AppliedGroupDirectory(groups),
                 schemas,
-                new AppliedTimeLead(timeLead));
+                new AppliedTimeLead(timeLead),
+                feed);
     }
 }

@@ -216,7 +216,7 @@ public final class WriteExecutor {
     private void reportOutcome(Command command, AppliedWriteContext context, @Nullable String error, long resultHash)
             throws StateMachineFault {
         try {
-            outcomes.ran(policies.currentNumber(), command, context.ordinal(), error, resultHash);
+            outcomes.ran(policies.currentNumber(), command, context.ordinal(), error, context.withEvents(resultHash));
         } catch (IncompatibleProgramException e) {
             throw new StateMachineFault(e);
         }
