@@ -72,6 +72,21 @@ class EpollTest {
     }
 
     @Test
+    void halfClosedClientGetsAllOfALongReply() throws Exception {
+        int length = 16 << 20; // This is more than the sockets' buffers hold.
+        try (TransportFixture served = new TransportFixture()) {
+            CountDownLatch goOn = served.engine.blockReplies();
+            RawSocketClient client = served.connect().send("ZEROS " + length + "\r\n");
+            client.socket.shutdownOutput();
+            await().until(() ->
+                    served.engine.batches.stream().mapToInt(size -> size).sum() == 2);
+            goOn.countDown();
+            assertEquals("$" + length, client.line());
+            assertEquals(length + 2, client.readToEnd().length());
+        }
+    }
+
+    @Test
     void inputAfterStopClientsIsNotExecuted() throws Exception {
         try (TransportFixture served = new TransportFixture()) {
             RawSocketClient client = served.connect();

@@ -133,7 +133,7 @@ public final class ClientSocket {
 
     /** Starts or stops reading. Call only on the event loop. */
     public void setReading(boolean value) {
-        // Netty's epoll channel no longer watches a half-closed connection, and would close it here.
+        // A half-closed connection has nothing more to read.
         if (!channel.isInputShutdown()) {
             channel.config().setAutoRead(value);
         }

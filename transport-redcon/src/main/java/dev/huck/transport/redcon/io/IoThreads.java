@@ -6,7 +6,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollEventLoopGroup;
-import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioEventLoopGroup;
@@ -77,7 +76,7 @@ public record IoThreads(
     private static final class Netty42 {
         static EventLoopGroup group(boolean epoll, int count, ThreadFactory threads) {
             return new MultiThreadIoEventLoopGroup(
-                    count, threads, epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+                    count, threads, epoll ? RetainingEpollHandler.newFactory() : NioIoHandler.newFactory());
         }
     }
 
@@ -95,7 +94,7 @@ public record IoThreads(
 
     /**
      * Whether the operating system has closed a connection. Netty's native channels do not report this after the client
-     * has half closed, and their thread is then woken repeatedly until something is written.
+     * has half closed.
      */
     public static boolean isClosedByKernel(Channel channel) {
         return channel instanceof EpollSocketChannel socket
