@@ -3,6 +3,8 @@ package dev.huck.raft.core.platform.jvm;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.spi.LogDirectory;
 import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.FileLockInterruptionException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
@@ -51,6 +53,9 @@ public final class IoErrors {
                 return e.getFile() + " is missing";
             }
             return e.getFile() + ": " + e.getClass().getSimpleName();
+        }
+        if (cause instanceof ClosedByInterruptException || cause instanceof FileLockInterruptionException) {
+            return "the thread was interrupted";
         }
         return (cause instanceof OutOfMemoryError ? "out of memory: " : "") + cause.getMessage();
     }

@@ -32,6 +32,21 @@ class DirectoryLockTest {
     }
 
     @Test
+    void anInterruptedThreadIsToldWhyAndLeavesTheDirectoryFree() throws IOException {
+        Path real = directory();
+        Thread.currentThread().interrupt();
+        try {
+            assertEquals(
+                    "ERR the directory " + real + " can't be locked: the thread was interrupted",
+                    assertThrows(StartFailed.class, () -> DirectoryLock.forNode(real, real))
+                            .getMessage());
+        } finally {
+            assertTrue(Thread.interrupted());
+        }
+        DirectoryLock.forNode(real, real).close();
+    }
+
+    @Test
     void readLockKeepsNodesOutAndLeavesTheLockFileUnchanged() throws IOException {
         new FileSystemDisk(folder).close();
         Path file = folder.resolve(DirectoryLock.FILE);
