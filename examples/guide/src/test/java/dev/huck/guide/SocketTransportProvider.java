@@ -17,7 +17,8 @@ public final class SocketTransportProvider implements TransportProvider {
 
     @Override
     public Optional<Set<SecurityOption>> securityOptions() {
-        return Optional.of(Set.of(SecurityOption.PASSWORD, SecurityOption.PEER_SECRET, SecurityOption.TLS));
+        return Optional.of(Set.of(
+                SecurityOption.PASSWORD, SecurityOption.PEER_SECRET, SecurityOption.TLS, SecurityOption.TLS_CONTEXT));
     }
 
     @Override

@@ -81,7 +81,7 @@ public final class TestCertificateAuthority {
         return socket;
     }
 
-    private SSLContext context(@Nullable X509Bundle own) throws Exception {
+    SSLContext context(@Nullable X509Bundle own) throws Exception {
         TrustManagerFactory trusted = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         KeyStore authorities = KeyStore.getInstance("PKCS12");
         authorities.load(null, null);

@@ -4,6 +4,7 @@ import static dev.huck.engine.ratis.RatisTestNodes.assertRejected;
 import static dev.huck.engine.ratis.RatisTestNodes.changeMembers;
 import static dev.huck.engine.ratis.RatisTestNodes.sendCommand;
 import static dev.huck.engine.ratis.RatisTestNodes.voters;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -37,6 +38,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -285,6 +287,8 @@ class RatisNodeTest {
                         .peerSecretBefore("none")),
                 Map.entry("--hold-version", options -> options.holdVersion(true)),
                 Map.entry("--tls-cert", options -> options.tlsCert(folder).tlsKey(folder)),
+                Map.entry("--tls-keystore", options -> options.tlsKeystore(folder)),
+                Map.entry("tlsContext", options -> options.tlsContext(assertDoesNotThrow(SSLContext::getDefault))),
                 Map.entry("--backend", options -> options.backend("segment")),
                 Map.entry("--log-tail", options -> options.logTailBytes(1 << 20)),
                 Map.entry("--compression", options -> options.compression(true)),

@@ -19,10 +19,12 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,6 +107,28 @@ class TransportCheckTest {
                 "--partial-command-timeout",
                 Options.builder().partialCommandTimeout(Duration.ofSeconds(5)));
         assertNeeds(CLUSTER_PORTS, "--cluster-port", Options.builder().shards(2).clusterPorts(8100, 8101));
+    }
+
+    @Test
+    void storesAndContextsAreRefusedByEveryTransportThatPredatesThem() throws Exception {
+        Options.Builder stores = Options.builder().tlsKeystore(Path.of("k")).tlsTruststore(Path.of("t"));
+        Options.Builder context = Options.builder().tlsContext(SSLContext.getDefault());
+        for (Set<SecurityOption> declared : Arrays.asList(null, Set.of(TLS))) {
+            assertRefused("does not honour --tls-keystore, --tls-truststore", declared, stores);
+            assertRefused("does not honour tlsContext", declared, context);
+        }
+    }
+
+    @Test
+    void aTruststoreAuthenticatesPeersButAKeystoreOrAContextDoesNot() throws Exception {
+        Set<SecurityOption> declared = Set.of(PASSWORD, PEER_SECRET, TLS, SecurityOption.TLS_CONTEXT, CLIENT_LIMITS);
+        Options exposed = Options.builder().address("0.0.0.0:0").password("p").build();
+        Options.Builder stores = exposed.toBuilder().tlsKeystore(Path.of("k"));
+        assertRefused("an authority of your own (--tls-truststore)", declared, stores);
+        assertEquals(List.of(), open(declared, stores.tlsTruststore(Path.of("t"))));
+        Options.Builder context = exposed.toBuilder().tlsContext(SSLContext.getDefault());
+        assertRefused("an SSLContext may trust public authorities", declared, context);
+        assertEquals(List.of(), open(declared, context.peerSecret("s")));
     }
 
     @Test
