@@ -180,8 +180,12 @@ public final class HuckClient implements Client {
 
     @Override
     public CompletionStage<Result> send(ReadOptions options, Command command) {
-        return submit(PendingRequest.of(command, options, deadline(timeout), false))
-                .thenApply(Answer::result);
+        return ask(options, command).thenApply(Answer::result);
+    }
+
+    @Override
+    public CompletionStage<Answer> ask(ReadOptions options, Command command) {
+        return submit(PendingRequest.of(command, options, deadline(timeout), false));
     }
 
     @Override
