@@ -64,6 +64,7 @@ class KeystoreTest {
         Path file = directory.resolve("keystore");
         assertRefused("needs a password", TransportFixture.options().tlsKeystore(file));
         assertRefused("keystore is wrong", options.tlsKeystorePassword("sesame?"));
+        assertRefused("only ASCII", options.tlsKeystorePassword("sesame\u00e9"));
         for (int length : new int[] {100, 1, 0}) {
             Files.write(file, Arrays.copyOf(Files.readAllBytes(file), length));
             assertRefused("is damaged, or is neither", options);

@@ -43,6 +43,9 @@ public final class KeyStoreFile {
 
     private String describe(Exception failure, byte[] content) {
         if (failure.getCause() instanceof UnrecoverableKeyException) {
+            if (password != null && !StandardCharsets.US_ASCII.newEncoder().canEncode(new String(password))) {
+                return "the password of " + file + " is wrong, or this Java takes only ASCII passwords for PKCS #12";
+            }
             return password == null
                     ? file + " needs a password"
                     : "the password of " + file + " is wrong, or the file is damaged";
