@@ -1,51 +1,35 @@
 package dev.huck.guide;
 
+import dev.huck.json.CallContext;
 import dev.huck.json.Machines;
+import dev.huck.raft.api.Emits;
+import dev.huck.raft.api.FeedEvent;
 import dev.huck.raft.api.LeaderTask;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.Read;
 import dev.huck.raft.api.Write;
 import dev.huck.server.HuckServer;
 import java.io.IOException;
-import java.util.Optional;
-import java.util.TreeMap;
 
-/** Letters that wait until the leader has passed them to a mail server. */
+/** Accepts letters, which the leader sends. */
+@Emits(Outbox.Letter.class)
 public interface Outbox {
     record Letter(long id, String text) {}
 
     @Write
     long submit(String text);
 
-    @Read
-    Optional<Letter> oldest();
-
-    @Write
-    void markSent(long id);
-
-    /** Another system, which ignores repeated ids, and refuses a term below the highest term that it has seen. */
+    /** Another system, which ignores repeated keys, and refuses a term below the highest term that it has seen. */
     interface MailServer {
-        void send(Letter letter, long term) throws IOException;
+        void send(Letter letter, long key, long term) throws IOException;
     }
 
     final class Letters implements Outbox {
-        private final TreeMap<Long, String> unsent = new TreeMap<>();
-        private long lastId;
+        private long submitted;
 
         @Override
         public long submit(String text) {
-            unsent.put(++lastId, text);
-            return lastId;
-        }
-
-        @Override
-        public Optional<Letter> oldest() {
-            return Optional.ofNullable(unsent.firstEntry()).map(first -> new Letter(first.getKey(), first.getValue()));
-        }
-
-        @Override
-        public void markSent(long id) {
-            unsent.remove(id);
+            CallContext.emit(new Letter(++submitted, text));
+            return submitted;
         }
     }
 
@@ -54,18 +38,11 @@ public interface Outbox {
     }
 
     static LeaderTask sender(MailServer mail) {
-        return (client, term) -> {
-            Outbox outbox = client.as(Outbox.class);
-            while (true) {
-                Optional<Letter> letter = outbox.oldest();
-                if (letter.isPresent()) {
-                    mail.send(letter.get(), term);
-                    outbox.markSent(letter.get().id());
-                } else {
-                    Thread.sleep(100);
-                }
+        return (client, term) -> client.feed(Letter.class).consume("mail", letters -> {
+            for (FeedEvent<Letter> letter : letters) {
+                mail.send(letter.value(), letter.position(), term);
             }
-        };
+        });
     }
 
     static void serve(MailServer mail, String[] arguments) {

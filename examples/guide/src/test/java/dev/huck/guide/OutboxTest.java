@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.huck.client.HuckClient;
 import dev.huck.guide.Outbox.Letter;
 import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.Feed;
+import dev.huck.raft.api.FeedEvent;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.testkit.cluster.TestCluster;
-import java.util.Optional;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -30,10 +33,12 @@ class OutboxTest {
             long first = outbox.submit("Dear Anna");
             long second = client.call("SUBMIT", "Dear Ben").asLong();
 
-            assertEquals(Optional.of(new Letter(first, "Dear Anna")), outbox.oldest());
+            Feed<Letter> feed = client.feed(Letter.class);
+            List<FeedEvent<Letter>> letters = feed.read(0, 100, Duration.ofSeconds(10));
+            assertEquals(new Letter(first, "Dear Anna"), letters.get(0).value());
             assertThrows(CommandException.class, () -> client.call("SUBMIT"));
             BlockingQueue<Letter> sent = new LinkedBlockingQueue<>();
-            node.whileLeader(Outbox.sender((letter, term) -> sent.add(letter)));
+            node.whileLeader(Outbox.sender((letter, key, term) -> sent.add(letter)));
             assertEquals(new Letter(first, "Dear Anna"), sent.poll(30, TimeUnit.SECONDS));
             assertEquals(new Letter(second, "Dear Ben"), sent.poll(30, TimeUnit.SECONDS));
         }

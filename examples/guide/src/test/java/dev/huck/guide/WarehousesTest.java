@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import dev.huck.raft.testkit.cluster.TestGroup;
-import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -38,8 +37,8 @@ class WarehousesTest {
         TestGroup mail = cluster.createGroup("mail", "default", 2);
         assertEquals(2, mail.leader());
         mail.as(Outbox.class).submit("Dear Anna");
-        assertTrue(mail.as(Outbox.class).oldest().isPresent());
-        assertEquals(Optional.empty(), cluster.as(Outbox.class).oldest());
+        assertEquals(2, mail.as(Outbox.class).submit("Dear Ben"));
+        assertEquals(1, cluster.as(Outbox.class).submit("Dear Ben"));
 
         AssertionError refusal = assertThrows(AssertionError.class, () -> cluster.createGroup("rome", "stocks"));
         assertTrue(refusal.getMessage().contains("no state machine of the kind 'stocks'"), refusal.getMessage());
