@@ -14,7 +14,7 @@
   <artifactId>huck-metrics</artifactId>
 
   <name>Huck metrics for Micrometer</name>
-  <description>Publishes a node's metrics in a Micrometer registry, beside the application's metrics.</description>
+  <description>Publishes a node's metrics in a Micrometer registry, beside the application's metrics, and observes typed calls.</description>
 
   <properties>
     <!-- Micrometer's jars have no module descriptors, so they are automatic modules. That is why this module is
@@ -40,6 +40,11 @@
     <dependency>
       <groupId>dev.huck</groupId>
       <artifactId>raft-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-tracing-bridge-brave</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

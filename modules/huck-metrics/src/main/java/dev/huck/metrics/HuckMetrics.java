@@ -10,9 +10,11 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -27,16 +29,22 @@ import java.util.concurrent.TimeUnit;
  * names equal those of the node's own {@code /metrics}; other monitoring systems apply their naming conventions, as in
  * {@code huck.has.leader}. Histograms become timers with a count and a sum, because Micrometer can't import buckets.
  *
+ * <p>The {@linkplain Node#machineMeasurements state machine's metrics} are included. The thread that binds or reads the
+ * registry waits up to 100 ms for them, and then uses the previous values.
+ *
  * <p>The registry keeps the node in memory until {@link #close}.
  */
 public final class HuckMetrics implements MeterBinder, AutoCloseable {
     /** How long a reading of the node's metrics is cached, so that one reading serves all meters of one scrape. */
     private static final long CACHE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    private static final long MACHINE_TIMEOUT_MILLIS = 100;
+
     private final Node node;
     private final Map<MeterRegistry, Map<TimeSeriesKey, Meter>> bound = new HashMap<>();
     private Map<TimeSeriesKey, Sample> latest = Map.of();
     private long readAt;
+    private volatile List<Metric> machineMetrics = List.of();
 
     /** A time series: a metric with one set of label values. */
     private record TimeSeriesKey(String name, Metric.Type type, String help, Map<String, String> labels) {}
@@ -73,7 +81,9 @@ public final class HuckMetrics implements MeterBinder, AutoCloseable {
     /** Reads the node's metrics, and adds and removes meters as cluster members and commands appear and disappear. */
     private void refresh() {
         Map<TimeSeriesKey, Sample> now = new HashMap<>();
-        for (Metric metric : node.measurements()) {
+        List<Metric> metrics = new ArrayList<>(readMachineMetrics());
+        metrics.addAll(node.measurements());
+        for (Metric metric : metrics) {
             for (Sample sample : metric.samples()) {
                 now.put(new TimeSeriesKey(metric.name(), metric.type(), metric.help(), sample.labels()), sample);
             }
@@ -84,6 +94,21 @@ public final class HuckMetrics implements MeterBinder, AutoCloseable {
             meters.entrySet().removeIf(each -> !now.containsKey(each.getKey()) && remove(registry, each.getValue()));
             now.keySet().forEach(series -> meters.computeIfAbsent(series, added -> register(registry, added)));
         });
+    }
+
+    /** The state machine's thread only writes a field, so it never waits for this object's lock or for a registry. */
+    private List<Metric> readMachineMetrics() {
+        CountDownLatch done = new CountDownLatch(1);
+        node.machineMeasurements().whenComplete((metrics, failure) -> {
+            machineMetrics = failure == null ? metrics : List.of();
+            done.countDown();
+        });
+        try {
+            var unused = done.await(MACHINE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return machineMetrics;
     }
 
     private static boolean remove(MeterRegistry registry, Meter meter) {

@@ -14,6 +14,7 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -29,8 +30,13 @@ class HuckMetricsTest {
                     Metric.Type.HISTOGRAM,
                     new Sample(Map.of(), 0.5, List.of(new Bucket(0.1, 3), new Bucket(Double.POSITIVE_INFINITY, 4)))));
 
+    private CompletableFuture<List<Metric>> machineMetrics = CompletableFuture.completedFuture(List.of());
+
     private final Node node = (Node) Proxy.newProxyInstance(
             Node.class.getClassLoader(), new Class<?>[] {Node.class}, (proxy, method, arguments) -> {
+                if (method.getName().equals("machineMeasurements")) {
+                    return machineMetrics;
+                }
                 assertEquals("measurements", method.getName());
                 return metrics;
             });
@@ -53,6 +59,18 @@ class HuckMetricsTest {
         assertEquals(4, registry.get("huck.log.sync.duration").functionTimer().count());
         assertEquals(
                 500, registry.get("huck.log.sync.duration").functionTimer().totalTime(TimeUnit.MILLISECONDS), 1e-6);
+    }
+
+    @Test
+    void busyStateMachineKeepsItsPreviousMetrics() {
+        machineMetrics = CompletableFuture.completedFuture(
+                List.of(metric("bank_accounts", Metric.Type.GAUGE, sample(Map.of(), 2))));
+        SimpleMeterRegistry registry = new SimpleMeterRegistry();
+        HuckMetrics binder = new HuckMetrics(node);
+        binder.bindTo(registry);
+        machineMetrics = new CompletableFuture<>();
+        binder.bindTo(registry);
+        assertEquals(2, registry.get("bank.accounts").gauge().value());
     }
 
     /** Equal names let one dashboard work with both sources. */
