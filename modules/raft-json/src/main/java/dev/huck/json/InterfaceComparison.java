@@ -87,6 +87,9 @@ final class InterfaceComparison {
                 if (isRequired(parameter, cluster)) {
                     conflicts.add("The " + what + " is missing in the proxy.");
                 }
+            } else if (Nullability.isNullable(parameter.type())
+                    && !Nullability.isNullable(served.get(i).type())) {
+                report(what + " is", "nullable", "not nullable");
             } else {
                 compareTypes(
                         what,
@@ -118,23 +121,15 @@ final class InterfaceComparison {
         }
     }
 
+    /** A component that only the cluster has is no conflict, because an upgrade may add one, even without a version. */
     private void compareParts(String owner, Type own, Type served, boolean isResult) {
-        boolean isRecord = own.kind() == Kind.RECORD;
         for (Part part : own.parts()) {
             String what = (own.kind() == Kind.SEALED ? "subclass " : "component ") + part.name() + " of the " + owner;
             Optional<Part> same = find(served.parts(), part);
             if (same.isPresent()) {
                 compareContents(what, part, same.get(), isResult);
-            } else if (isRecord && isRequired(part, proxy)) {
+            } else if (own.kind() == Kind.RECORD && isRequired(part, proxy)) {
                 conflicts.add("The " + what + " is missing in the cluster.");
-            }
-        }
-        for (Part part : served.parts()) {
-            if (isRecord
-                    && !isResult
-                    && isRequired(part, cluster)
-                    && find(own.parts(), part).isEmpty()) {
-                conflicts.add("The component " + part.name() + " of the " + owner + " is missing in the proxy.");
             }
         }
     }
@@ -150,7 +145,9 @@ final class InterfaceComparison {
     }
 
     private static boolean isRequired(Part part, InterfaceDescription side) {
-        return part.since() == 1 && side.schema().type(part.type()).kind() != Kind.OPTIONAL;
+        return part.since() == 1
+                && side.schema().type(part.type()).kind() != Kind.OPTIONAL
+                && !Nullability.isNullable(part.type());
     }
 
     private static boolean isReadable(Type sent, Type received) {

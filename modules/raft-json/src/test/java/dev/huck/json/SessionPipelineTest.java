@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -177,6 +178,27 @@ class SessionPipelineTest {
         answer("OPEN", 8);
         answer("DO 8 1 1 c", 1);
         assertEquals(1, next.join().asLong());
+    }
+
+    @Test
+    void interfaceIsCheckedAgainOnlyAfterTheEndOfTheSessionOrARefusal() throws InterruptedException {
+        AtomicInteger checks = new AtomicInteger();
+        pipeline = new SessionPipeline(new ScriptedClient(), Duration.ofDays(1), description -> {
+            if (checks.incrementAndGet() == 2) {
+                throw new IllegalStateException("another service");
+            }
+        });
+        write("a");
+        answer("OPEN", 7);
+        answer("DO 7 1 1 a", 1);
+        CompletableFuture<Result> refused = write("b");
+        answer("DO 7 2 2 b", "NOSESSION session 7 is not open");
+        assertTrue(attempts.isEmpty());
+        assertFails(IllegalStateException.class, refused);
+        write("c");
+        answer("OPEN", 8);
+        answer("DO 8 1 1 c", 1);
+        assertEquals(3, checks.get());
     }
 
     @Test

@@ -48,7 +48,8 @@ class TypedStormTest {
         AtomicInteger steps = new AtomicInteger();
         STORM.calls(Counter.class, (counter, random) -> {
                     String name = "client " + random.nextLong();
-                    assertEquals(1, counter.next(name));
+                    assertEquals(1, Calls.withKey(counter, name).next(name));
+                    assertEquals(1, Calls.withKey(counter, name).next(name));
                     counter.toss();
                     assertEquals(2, counter.next(name));
                     steps.incrementAndGet();
