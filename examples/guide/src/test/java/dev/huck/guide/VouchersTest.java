@@ -112,7 +112,8 @@ class VouchersTest {
     @Test
     @Timeout(60)
     void repeatedRequestGetsTheSameVoucherAfterARestart() {
-        try (TestCluster cluster = TestCluster.of(1, () -> Machines.of(Vouchers.class, new Book())).start()) {
+        try (TestCluster cluster =
+                TestCluster.of(1, () -> Machines.of(Vouchers.class, new Book())).start()) {
             Vouchers vouchers = cluster.as(Vouchers.class);
             long number = Calls.withKey(vouchers, "request-17").issue(Duration.ofDays(1));
             cluster.node(0).snapshot().toCompletableFuture().join();

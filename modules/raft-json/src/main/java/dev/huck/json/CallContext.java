@@ -61,7 +61,7 @@ public final class CallContext {
     /**
      * Returns the authenticated user that has made the running call. In a write, it is the same on every node.
      *
-     * @return the user's name, which is {@code default} without a login. Empty for a call by a timer or a leader task, in an
+     * @return the user's name, which is {@code default} without a login. Empty for a call by a timer, in an
      *     {@link AfterRecovery} method, and for a write that a node took before {@link KnowsCaller#since} was in use there
      * @throws IllegalStateException if the service's interface lacks {@link KnowsCaller}, or if no method is running on this thread
      */

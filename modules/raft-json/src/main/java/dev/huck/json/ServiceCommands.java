@@ -69,7 +69,7 @@ final class ServiceCommands {
     void route(Applier applier, Command command) {
         CallEnvelope given = CallEnvelope.of(command);
         ServiceMethod found = service.find(given.call());
-        if (found == null && given.isEmpty()) {
+        if ((found == null && given.isEmpty()) || service.isRecoveryByNode(command)) {
             table.dispatch(applier, command);
             return;
         }
@@ -114,7 +114,7 @@ final class ServiceCommands {
         return since != 0 && (!method.isWrite() || caller.version() == 0 || caller.version() >= since);
     }
 
-    /** Handles a command without a caller: one from the log, from another node, or from a leader task. */
+    /** Handles a command without a caller: one from the log, or from another node. */
     void apply(Applier applier, Command command, int version) {
         CallEnvelope envelope = CallEnvelope.of(command);
         ServiceMethod found = service.find(envelope.call());

@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,7 @@ final class ServiceInterface {
     private final int oldestVersion;
     private final int callerSince;
     private final @Nullable ServiceEvents events;
-    private @Nullable ServiceMethod afterRecovery;
+    private @Nullable Command afterRecovery;
 
     private ServiceInterface(Class<?> type) {
         if (!type.isInterface() || type.isSealed()) {
@@ -118,15 +119,20 @@ final class ServiceInterface {
                 throw new IllegalArgumentException(
                         "@AfterRecovery belongs on one @Write(internal = true) method without parameters");
             }
-            afterRecovery = checked;
+            afterRecovery = Command.of(checked.name());
         }
     }
 
     /** Returns the call of the {@link AfterRecovery} method; empty if a version has no such method. */
     Optional<Command> afterRecovery(int version) {
         return Optional.ofNullable(afterRecovery)
-                .filter(method -> method.since() <= version)
-                .map(method -> Command.of(method.name()));
+                .filter(call -> Objects.requireNonNull(find(call)).since() <= version);
+    }
+
+    /** Whether a command is the very object that {@link #afterRecovery} has given to the node, which no client can send. */
+    @SuppressWarnings("ReferenceEquality") // An equal command of a client must be refused.
+    boolean isRecoveryByNode(Command command) {
+        return command == afterRecovery;
     }
 
     /** Returns the version from which writes know their callers; 0 without {@link KnowsCaller}. */

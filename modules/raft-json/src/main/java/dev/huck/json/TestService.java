@@ -96,8 +96,11 @@ public final class TestService<T> {
      * @return the proxy
      */
     public T proxy(String user) {
-        InvocationHandler handler = (proxy, method, arguments) -> invoke(user, proxy, method, arguments == null ? new Object[0] : arguments);
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type},
+        InvocationHandler handler = (proxy, method, arguments) ->
+                invoke(user, proxy, method, arguments == null ? new Object[0] : arguments);
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(),
+                new Class<?>[] {type},
                 (proxy, method, arguments) -> KotlinClass.isKotlin(method.getDeclaringClass())
                         ? KotlinCalls.invoke(handler, service.find(method) != null, proxy, method, arguments)
                         : handler.invoke(proxy, method, arguments)));
@@ -140,7 +143,8 @@ public final class TestService<T> {
         }
         for (TimerOutcomes.Outcome outcome : machine.outcomesOfLastTick()) {
             if (outcome.error() != null) {
-                throw new AssertionError("a timer's call of '" + outcome.command().name() + "' has failed: " + outcome.error());
+                throw new AssertionError(
+                        "a timer's call of '" + outcome.command().name() + "' has failed: " + outcome.error());
             }
         }
     }

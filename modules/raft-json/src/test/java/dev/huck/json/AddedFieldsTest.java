@@ -297,7 +297,10 @@ class AddedFieldsTest {
                         now.writes(),
                         now.types(),
                         new TreeMap<>(Map.of("items[].weight", "long", "sales[]", "long")),
-                        null, null, 0, 0)
+                        null,
+                        null,
+                        0,
+                        0)
                 .toJson();
         assertEquals("", conflicts(ofFourthRelease, new ReleasedWithVersion()));
         for (String recorded : List.of(now.toJson(), ofFourthRelease, "")) {

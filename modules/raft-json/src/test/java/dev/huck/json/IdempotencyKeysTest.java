@@ -142,7 +142,8 @@ class IdempotencyKeysTest {
     void loggedKeyIsRefusedAsReleasedMembersRefuseIt() {
         node.machine.setPeerProtocol(5);
         RewordedException refusal = assertThrows(RewordedException.class, () -> node.apply(ONCE, "a", "fill", 1));
-        assertEquals(CommandException.unknown(Command.of(ONCE, "a", "fill", 1)).getMessage(), refusal.comparedMessage());
+        assertEquals(
+                CommandException.unknown(Command.of(ONCE, "a", "fill", 1)).getMessage(), refusal.comparedMessage());
         assertEquals(0, state.runs);
     }
 

@@ -82,7 +82,10 @@ final class ServiceDriver implements WriteContext {
     }
 
     long metric(String name) {
-        Metric metric = machine.measurements().stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow();
+        Metric metric = machine.measurements().stream()
+                .filter(each -> each.name().equals(name))
+                .findFirst()
+                .orElseThrow();
         return (long) metric.samples().get(0).value();
     }
 

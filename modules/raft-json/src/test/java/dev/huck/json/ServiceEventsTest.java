@@ -79,7 +79,8 @@ class ServiceEventsTest {
         ServiceDriver node = node(Retyped.class, 7L, "text");
         assertFails(IllegalArgumentException.class, "not java.lang.String", () -> node.apply("act"));
         assertEquals(List.of("7"), node.events);
-        assertFails(IllegalStateException.class, "@Emits", () -> node(Silent.class, 7L).apply("act"));
+        assertFails(IllegalStateException.class, "@Emits", () -> node(Silent.class, 7L)
+                .apply("act"));
     }
 
     @Test
@@ -102,8 +103,11 @@ class ServiceEventsTest {
     @Test
     void callerBeforeItsVersionIsRefusedAsTheOlderProgramRefusesIt() {
         assertEquals(
-                assertThrows(CommandException.class, () -> node(Silent.class).apply("huck.as", "anna", "act")).getMessage(),
-                assertThrows(RewordedException.class, () -> node(VersionedCaller.class).apply("huck.as", "anna", "act")).comparedMessage());
+                assertThrows(CommandException.class, () -> node(Silent.class).apply("huck.as", "anna", "act"))
+                        .getMessage(),
+                assertThrows(RewordedException.class, () -> node(VersionedCaller.class)
+                                .apply("huck.as", "anna", "act"))
+                        .comparedMessage());
     }
 
     @Test

@@ -32,7 +32,8 @@ class ServiceFeaturesClusterTest {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             String first = user.isEmpty() ? "ping" : "auth " + user + " secret";
             socket.getOutputStream().write((first + "\r\n" + command + "\r\n").getBytes(StandardCharsets.UTF_8));
-            BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
+            BufferedReader in =
+                    new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
             assertReply(user.isEmpty() ? "-NOAUTH" : "+OK", in.readLine());
             return in.readLine();
         }
@@ -44,9 +45,13 @@ class ServiceFeaturesClusterTest {
 
     @Test
     void usersAreKnownThroughAFollowerAndHaveOnlyTheirRights() throws Exception {
-        try (TestCluster cluster = TestCluster.of(3, Till::machine).options(options -> options.forward(true).password("secret")).start()) {
-            cluster.send("acl", "setuser", "anna", "on", ">secret", "+pay", "+paidbycaller").orThrow();
-            cluster.send("acl", "setuser", "ben", "on", ">secret", "~*", "+@all", "-pay").orThrow();
+        try (TestCluster cluster = TestCluster.of(3, Till::machine)
+                .options(options -> options.forward(true).password("secret"))
+                .start()) {
+            cluster.send("acl", "setuser", "anna", "on", ">secret", "+pay", "+paidbycaller")
+                    .orThrow();
+            cluster.send("acl", "setuser", "ben", "on", ">secret", "~*", "+@all", "-pay")
+                    .orThrow();
             Node follower = cluster.node((cluster.leader() + 1) % 3);
             // This read waits until the follower has the users.
             assertEquals(":0", send(follower, "default", "paidbycaller"));
@@ -68,6 +73,7 @@ class ServiceFeaturesClusterTest {
             for (String prefix : List.of("", "huck.once other ", "huck.as default ")) {
                 assertReply("-ERR the command 'settle' is internal", send(follower, "default", prefix + "settle 1"));
             }
+            assertReply("-ERR the command 'recovered' is internal", send(follower, "default", "recovered"));
             assertEquals(8, Calls.withKey(cluster.as(Till.class), "other").pay(1));
             cluster.send("raft", "compare").orThrow();
             try (Client client = cluster.client()) {
@@ -82,10 +88,14 @@ class ServiceFeaturesClusterTest {
 
     @Test
     void keyIsNotLoggedWhileReleasedBuildsMayBeMembers() {
-        try (TestCluster cluster = TestCluster.of(1, () -> Alarms.machine(false)).options(options -> options.protocolMax(5)).start();
+        try (TestCluster cluster = TestCluster.of(1, () -> Alarms.machine(false))
+                        .options(options -> options.protocolMax(5))
+                        .start();
                 Client client = cluster.node(0).client()) {
             assertEquals(0, cluster.as(Alarms.class).rings("a"));
-            Result refusal = client.send("huck.once", "key", "ring", "a").toCompletableFuture().join();
+            Result refusal = client.send("huck.once", "key", "ring", "a")
+                    .toCompletableFuture()
+                    .join();
             assertReply("ERR idempotency keys work once", ((Result.Error) refusal).message());
             assertEquals(0, client.lastIndex());
         }
@@ -96,10 +106,12 @@ class ServiceFeaturesClusterTest {
         Options.Builder restored = Options.builder().directory(folder).address("127.0.0.1:0");
         try (TestCluster cluster = TestCluster.of(1, Till::machine).start()) {
             cluster.as(Till.class).pay(1);
-            Path backup = Path.of(cluster.send("raft", "group", "backup").orThrow().asString());
+            Path backup =
+                    Path.of(cluster.send("raft", "group", "backup").orThrow().asString());
             assertEquals(1, recoveries(restored.restore(backup).build()));
         }
-        Options restarted = Options.builder().directory(folder).address("127.0.0.1:0").build();
+        Options restarted =
+                Options.builder().directory(folder).address("127.0.0.1:0").build();
         assertEquals(1, recoveries(restarted));
         try (NodeDirectory directory = NodeDirectory.open(folder)) {
             directory.forceConfiguration().carryOut();
@@ -116,8 +128,10 @@ class ServiceFeaturesClusterTest {
 
     @Test
     void serviceLearnsThatItsGroupWasCreatedAgain() {
-        try (TestCluster cluster = TestCluster.of(1, Till::machine).kind("till", Till::machine).start()) {
-            assertEquals(0, cluster.createGroup("shop", "till", 0).as(Till.class).recoveries());
+        try (TestCluster cluster =
+                TestCluster.of(1, Till::machine).kind("till", Till::machine).start()) {
+            assertEquals(
+                    0, cluster.createGroup("shop", "till", 0).as(Till.class).recoveries());
             cluster.node(0).groups().drop("shop").toCompletableFuture().join();
             assertTrue(cluster.createGroup("shop", "till", 0).as(Till.class).recoveries() > 0);
         }

@@ -82,17 +82,23 @@ class SnapshottableTest {
         assertFails(IOException.class, "@Since", () -> unversioned.restore(old.machine.snapshot()));
 
         ServiceDriver migrated = new ServiceDriver(Alarms.class, new Migrated()).restore(old.machine.snapshot());
-        assertArrayEquals(ServiceDriver.bytesOf(old.machine.snapshot()), ServiceDriver.bytesOf(migrated.machine.snapshot()));
+        assertArrayEquals(
+                ServiceDriver.bytesOf(old.machine.snapshot()), ServiceDriver.bytesOf(migrated.machine.snapshot()));
         migrated.useVersion(2);
         assertFalse(migrated.machine.snapshot().isBlocking());
-        assertEquals(1, new ServiceDriver(Alarms.class, new Migrated()).restore(migrated.machine.snapshot()).metric("rings"));
+        assertEquals(
+                1,
+                new ServiceDriver(Alarms.class, new Migrated())
+                        .restore(migrated.machine.snapshot())
+                        .metric("rings"));
     }
 
     @Tag("ci")
     @Timeout(120)
     @Test
     void dataAndKeysSurviveARollingMigrationARestartAndALeaderChange() {
-        try (TestCluster cluster = TestCluster.of(3, () -> Alarms.machine(false)).start()) {
+        try (TestCluster cluster =
+                TestCluster.of(3, () -> Alarms.machine(false)).start()) {
             Calls.withKey(cluster.as(Alarms.class), "key").ring("a");
             cluster.upgrade(() -> Machines.of(Alarms.class, new Migrated()));
             for (int node = 0; node < 3; node++) {

@@ -26,7 +26,9 @@ class TestServiceTest {
         test.advance(HOUR.minusNanos(1));
         assertEquals(1, test.events(Till.Event.class).size());
         test.advance(HOUR);
-        assertEquals(List.of(new Till.Paid("anna", 1, start), new Till.Paid("nobody", 2, start.plus(HOUR))), test.events(Till.Paid.class));
+        assertEquals(
+                List.of(new Till.Paid("anna", 1, start), new Till.Paid("nobody", 2, start.plus(HOUR))),
+                test.events(Till.Paid.class));
         assertEquals(1, anna.paidByCaller());
         assertEquals(0, test.proxy().paidByCaller());
     }
@@ -54,7 +56,10 @@ class TestServiceTest {
 
     @Test
     void recoveryMethodMustBeInternal() {
-        assertFails(HuckException.StartFailed.class, "internal = true", () -> TestService.of(PublicRecovery.class, () -> {}));
+        assertFails(
+                HuckException.StartFailed.class,
+                "internal = true",
+                () -> TestService.of(PublicRecovery.class, () -> {}));
     }
 
     static final class Advised extends Alarms.InHeap {

@@ -112,7 +112,8 @@ class TimerLimitTest {
 
     @Test
     void writeThatExhaustsTheReserveIsUndone() {
-        try (TestCluster cluster = TestCluster.of(1, () -> Machines.of(Jobs.class, new Plan())).start()) {
+        try (TestCluster cluster =
+                TestCluster.of(1, () -> Machines.of(Jobs.class, new Plan())).start()) {
             Jobs jobs = cluster.as(Jobs.class);
             assertThrows(CommandException.class, () -> jobs.add(70, MEGABYTE));
             jobs.add(1, 0);

@@ -22,7 +22,7 @@ public @interface Write {
     String value() default "";
 
     /**
-     * Keeps the method from clients, whatever their permissions. Timers and {@linkplain LeaderTask leader tasks} can call it.
+     * Keeps the method from clients, whatever their permissions. The service's timers can still call it.
      *
      * @return false by default
      */
