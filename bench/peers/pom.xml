@@ -42,6 +42,10 @@
     </dependency>
     <dependency>
       <groupId>dev.huck</groupId>
+      <artifactId>raft-json</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
       <artifactId>transport-redcon</artifactId>
     </dependency>
     <dependency>

@@ -18,14 +18,20 @@ import java.io.DataInput;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** A Huck node embedded as the README shows, with default options except for the log store, the durability and the election timeout. */
 final class BenchmarkedHuckNode implements BenchmarkedRaftNode {
     static final String DURABILITY = "durability";
 
+    /** The setting with which commands are the calls of a typed service. */
+    static final Map<String, String> TYPED = Map.of("calls", "typed");
+
     private final int members;
     private final Node node;
     private final Client client;
+    private final @Nullable TypedCounter proxy;
 
     BenchmarkedHuckNode(String backend, BenchmarkedNodeConfig config, ReplicatedCounter sum) {
         members = config.ports().size();
@@ -40,8 +46,10 @@ final class BenchmarkedHuckNode implements BenchmarkedRaftNode {
         if (config.number() > 0) {
             options.join(config.addresses().get(0));
         }
-        node = Node.open(options.build(), () -> new CounterStateMachine(sum));
+        boolean isTyped = config.setup().settings().entrySet().containsAll(TYPED.entrySet());
+        node = Node.open(options.build(), () -> isTyped ? TypedCounter.machine(sum) : new CounterStateMachine(sum));
         client = node.client();
+        proxy = isTyped ? client.as(TypedCounter.class) : null;
     }
 
     @Override
@@ -53,6 +61,11 @@ final class BenchmarkedHuckNode implements BenchmarkedRaftNode {
 
     @Override
     public void submit(byte[] command, CommandCallback answer) {
+        if (proxy != null) {
+            proxy.add(command)
+                    .whenComplete((sum, failure) -> answer.onComplete(failure == null ? null : failure.toString()));
+            return;
+        }
         client.send("add", command)
                 .thenAccept(result -> answer.onComplete(result instanceof Result.Error error ? error.message() : null));
     }

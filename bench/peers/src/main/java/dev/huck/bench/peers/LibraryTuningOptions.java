@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Option;
 
-/** The settings that the other libraries' manuals leave to a trial. Several values of an option are all measured. */
+/** The settings of the libraries, mostly those that their manuals leave to a trial. Several values of an option are all measured. */
 final class LibraryTuningOptions {
     @Option(
             names = "--aeron-idle",
@@ -29,6 +29,9 @@ final class LibraryTuningOptions {
             description = "values of SOFAJRaft's applyBatch (default: ${DEFAULT-VALUE})")
     private List<Integer> batches = List.of(BenchmarkedSofaJRaftNode.DEFAULT_BATCH);
 
+    @Option(names = "--typed", description = "call Huck through the proxy of a typed service, in its session")
+    private boolean isTyped;
+
     /** Returns a setup for each combination of a library's chosen settings. */
     List<LibrarySetup> setups(BenchmarkedRaftLibrary library) {
         List<Map<String, String>> settings = new ArrayList<>();
@@ -38,7 +41,7 @@ final class LibraryTuningOptions {
         } else if (library == BenchmarkedRaftLibrary.SOFAJRAFT) {
             batches.forEach(batch -> settings.add(Map.of(BenchmarkedSofaJRaftNode.BATCH, batch.toString())));
         } else {
-            settings.add(Map.of());
+            settings.add(library.isHuck() && isTyped ? BenchmarkedHuckNode.TYPED : Map.of());
         }
         return settings.stream().map(each -> new LibrarySetup(library, each)).toList();
     }

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -161,11 +162,10 @@ public final class PeersCommand implements Callable<Integer> {
                         spec.commandLine(),
                         "nothing is built in " + checkout + "; run 'bin/huck-bench peers --help' there first");
             }
-            setups.add(new LibrarySetup(
-                    first,
-                    Map.of(
-                            LibrarySetup.BUILD,
-                            checkout.toAbsolutePath().normalize().toString())));
+            Map<String, String> settings = new HashMap<>(setups.get(0).settings());
+            settings.put(
+                    LibrarySetup.BUILD, checkout.toAbsolutePath().normalize().toString());
+            setups.add(new LibrarySetup(first, settings));
         }
         return setups.stream().distinct().toList();
     }
