@@ -2,7 +2,6 @@ package dev.huck.json;
 
 import dev.huck.json.ServiceSchema.Kind;
 import dev.huck.json.ServiceSchema.Part;
-import dev.huck.json.ServiceSchema.Type;
 import dev.huck.json.ServiceSchema.Write;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -26,7 +25,7 @@ final class InterfaceComparison {
     private final Set<String> conflicts = new LinkedHashSet<>();
     private final Set<Visit> visited = new HashSet<>();
 
-    private record Visit(Type own, Type served, boolean isResult) {}
+    private record Visit(ServiceSchema.Type own, ServiceSchema.Type served, boolean isResult) {}
 
     private InterfaceComparison(InterfaceDescription proxy, InterfaceDescription cluster) {
         this.proxy = proxy;
@@ -100,7 +99,7 @@ final class InterfaceComparison {
         }
     }
 
-    private void compareTypes(String what, Type own, Type served, boolean isResult) {
+    private void compareTypes(String what, ServiceSchema.Type own, ServiceSchema.Type served, boolean isResult) {
         if (!(isResult ? isReadable(served, own) : isReadable(own, served))) {
             boolean isSameName = own.name().equals(served.name());
             report(what + " has", describe(own, isSameName), describe(served, isSameName));
@@ -122,7 +121,7 @@ final class InterfaceComparison {
     }
 
     /** A component that only the cluster has is no conflict, because an upgrade may add one, even without a version. */
-    private void compareParts(String owner, Type own, Type served, boolean isResult) {
+    private void compareParts(String owner, ServiceSchema.Type own, ServiceSchema.Type served, boolean isResult) {
         for (Part part : own.parts()) {
             String what = (own.kind() == Kind.SEALED ? "subclass " : "component ") + part.name() + " of the " + owner;
             Optional<Part> same = find(served.parts(), part);
@@ -139,8 +138,8 @@ final class InterfaceComparison {
     }
 
     /** Within JSON, an {@code Optional} looks like its content. */
-    private static Type content(Part part, InterfaceDescription side) {
-        Type type = side.schema().type(part.type());
+    private static ServiceSchema.Type content(Part part, InterfaceDescription side) {
+        ServiceSchema.Type type = side.schema().type(part.type());
         return type.kind() == Kind.OPTIONAL ? content(type.parts().get(0), side) : type;
     }
 
@@ -150,7 +149,7 @@ final class InterfaceComparison {
                 && !Nullability.isNullable(part.type());
     }
 
-    private static boolean isReadable(Type sent, Type received) {
+    private static boolean isReadable(ServiceSchema.Type sent, ServiceSchema.Type received) {
         int width = INTEGERS.indexOf(form(sent));
         return width >= 0
                 ? width <= INTEGERS.indexOf(form(received))
@@ -158,7 +157,7 @@ final class InterfaceComparison {
     }
 
     /** Returns a name that is equal for types that are sent in the same way, apart from their parts. */
-    private static String form(Type type) {
+    private static String form(ServiceSchema.Type type) {
         return switch (type.kind()) {
             case SCALAR ->
                 switch (type.name()) {
@@ -172,7 +171,7 @@ final class InterfaceComparison {
         };
     }
 
-    private static String describe(Type type, boolean withKind) {
+    private static String describe(ServiceSchema.Type type, boolean withKind) {
         return withKind ? type.kind().name().toLowerCase(Locale.ROOT) + " " + type.name() : type.name();
     }
 

@@ -81,11 +81,11 @@ class InterfaceComparisonTest {
     }
 
     interface Newer {
-        record Slip(@Formerly("number") long id, long left, List<Slip> parts, @Since(2) long fee) {}
+        record Note(@Formerly("number") long id, long left, List<Note> parts, @Since(2) long fee) {}
 
         @Write
         @Formerly("pay")
-        Slip transfer(String payer, String payee, long amount, @Since(2) Optional<String> note);
+        Note transfer(String payer, String payee, long amount, @Since(2) Optional<String> note);
 
         @Write
         @Since(2)
