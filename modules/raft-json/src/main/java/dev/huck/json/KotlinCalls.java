@@ -65,9 +65,8 @@ final class KotlinCalls {
             // The JDK's proxy would wrap a checked exception in an UndeclaredThrowableException.
             if (caller == null) {
                 throw new CommandException(
-                                "ERR " + method.getName() + " has thrown " + e + ". To catch that exception, let it"
-                                        + " extend RuntimeException, or make the function suspend")
-                        .initCause(e);
+                        "ERR " + method.getName() + " has thrown " + e + ". To catch that exception, let it"
+                                + " extend RuntimeException, or make the function suspend");
             }
             return await(CompletableFuture.failedFuture(e), caller);
         }

@@ -127,7 +127,7 @@ final class SinceModule extends SimpleModule {
         private boolean isWritten(Object bean, JsonGenerator out, SerializerProvider provider) throws Exception {
             if (!(provider.getAttribute(AddedFields.class) instanceof AddedFields added)) {
                 KotlinConstructor primary = KotlinClass.defaultSource(bean.getClass(), field);
-                return primary != null && KotlinClass.of(bean.getClass()).isData()
+                return (primary != null && KotlinClass.of(bean.getClass()).isData())
                         ? !primary.isDefault(bean, field)
                         : !isUnused(field, get(bean));
             }
