@@ -175,13 +175,12 @@ class ProxyCallsTest {
 
     @Test
     void keyIsRememberedAcrossClients() {
-        try (HuckClient remote =
-                HuckClient.connect(CLUSTER.node(CLUSTER.leader()).address())) {
+        try (HuckClient remote = narrowUser()) {
             long first = Calls.withKey(CLUSTER.as(Payments.class), "k").pay("a", "b");
             Payments view = Calls.with(Calls.withKey(remote.as(Payments.class), "k"), Consistency.HIGH);
             assertEquals(first, view.pay("a", "b"));
             assertMentions("KEYREUSED", assertThrows(CommandException.class, () -> view.pay("b", "a")));
-            assertEquals(first, view.count());
+            assertEquals(first, Calls.with(view, ReadOptions.DEFAULT).count());
         }
     }
 

@@ -19,6 +19,10 @@ final class ServiceInvocationHandler implements InvocationHandler {
     private static final Pattern UNDECLARED_EXCEPTION =
             Pattern.compile("ERR internal error (at index \\d+|in the read) \\(see the log of the node\\)");
 
+    /** A node that knows the command checks only the permission for the write in it. */
+    private static final Pattern UNKNOWN_KEYED_COMMAND = Pattern.compile(
+            "(ERR unknown command|NOPERM .* to run the) '" + Pattern.quote(PendingCall.KEYED_COMMAND) + "'");
+
     private final Class<?> type;
     private final ServiceInterface service;
     private final SessionPipeline pipeline;
@@ -96,7 +100,7 @@ final class ServiceInvocationHandler implements InvocationHandler {
         if (!(result instanceof Result.Error error)) {
             return result;
         }
-        if (error.message().startsWith("ERR unknown command '" + PendingCall.KEYED_COMMAND + "'")) {
+        if (UNKNOWN_KEYED_COMMAND.matcher(error.message()).lookingAt()) {
             return new Result.Error(
                     "ERR " + method.javaName() + " was not executed, because a node's release of Huck has"
                             + " no idempotency keys: upgrade all nodes, or call without a key");
