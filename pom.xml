@@ -37,6 +37,7 @@
     <module>modules/raft-json</module>
     <module>modules/huck-client</module>
     <module>testing/harness</module>
+    <module>modules/huck-spring-boot-starter</module>
     <module>example-clone</module>
     <module>testing/system-tests</module>
     <module>examples/ticket</module>
@@ -120,13 +121,17 @@
     <netty.version>4.2.21.Final</netty.version>
     <pcollections.version>4.0.2</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <redisson.version>4.8.0</redisson.version>
     <redis-replicator.version>3.11.0</redis-replicator.version>
     <rocksdb.version>11.14.0</rocksdb.version>
     <selenium.version>4.53.0</selenium.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.6</snakeyaml.version>
+    <!-- The starter is compiled and tested with Spring Boot 3, and the ledger with Spring Boot 4. Boot's BOM is not imported,
+         because every build, even that of a launcher, would download it. -->
     <spring-boot.version>3.5.16</spring-boot.version>
+    <spring-boot4.version>4.2.0</spring-boot4.version>
     <xchart.version>4.0.3</xchart.version>
 
     <!-- The Raft libraries that the profile "peers" benchmarks, and a serializer for the library that has none. Ratis is also
@@ -544,6 +549,7 @@
               <huck.home>${maven.multiModuleProjectDirectory}</huck.home>
               <huck.app.lib>${project.build.directory}/app/lib</huck.app.lib>
               <spring-boot.version>${spring-boot.version}</spring-boot.version>
+              <spring-boot4.version>${spring-boot4.version}</spring-boot4.version>
               <maven.repo.local>${settings.localRepository}</maven.repo.local>
             </systemPropertyVariables>
             <properties>
@@ -716,7 +722,7 @@
         <module>bench/peers</module>
       </modules>
     </profile>
-    <!-- Modules that contain only tests and checks, and are left out when tests are skipped. -->
+    <!-- Modules that are built only for their tests and checks, and are left out when tests are skipped. -->
     <profile>
       <id>client-matrix</id>
       <activation>
@@ -726,6 +732,7 @@
       </activation>
       <modules>
         <module>format.xml</module>
+        <module>examples/ledger</module>
         <module>testing/client-matrix</module>
         <module>testing/kotlin-test</module>
         <module>testing/released</module>

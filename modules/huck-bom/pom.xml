@@ -91,6 +91,11 @@
       </dependency>
       <dependency>
         <groupId>dev.huck</groupId>
+        <artifactId>huck-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.huck</groupId>
         <artifactId>engine-ratis</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -25,7 +25,8 @@ class GuideTest {
 
     private static String sources() throws IOException {
         StringBuilder all = new StringBuilder();
-        for (String folder : List.of("examples/guide/src", "examples/kvdb/src", "testing/module-test/src/main")) {
+        for (String folder : List.of(
+                "examples/guide/src", "examples/kvdb/src", "examples/ledger/src", "testing/module-test/src/main")) {
             try (Stream<Path> files = Files.walk(PROJECT.resolve(folder))) {
                 for (Path file :
                         files.filter(each -> each.toString().endsWith(".java")).toList()) {

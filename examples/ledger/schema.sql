@@ -1,0 +1,1 @@
+CREATE TABLE postings (id bigint PRIMARY KEY, number bigint, payer text, payee text, amount bigint);
