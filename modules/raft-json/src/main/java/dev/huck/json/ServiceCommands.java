@@ -9,6 +9,7 @@ import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ReadHandler;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.WriteHandler;
 import dev.huck.raft.api.internal.RewordedException;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ final class ServiceCommands {
     private final ServiceExecutor executor;
     private final SchemaUse schemaUse;
     private final CommandTable table;
+    private final WriteHandler writer = this::run;
     /** 0 until the node has applied a configuration. */
     private volatile int protocol;
 
@@ -36,20 +38,20 @@ final class ServiceCommands {
         for (ServiceMethod method : service.methods()) {
             for (String name : method.names()) {
                 if (method.isWrite()) {
-                    builder.write(name, method.arity(), this::run, method::describe);
+                    builder.write(name, method.arity(), writer, method::describe);
                 } else {
                     builder.read(name, method.arity(), reader(method), method::describe);
                 }
             }
         }
-        builder.write(CallEnvelope.ONCE, Arity.atLeast(2), this::run, spec -> spec.flags("carries_command")
+        builder.write(CallEnvelope.ONCE, Arity.atLeast(2), writer, spec -> spec.flags("carries_command")
                 .help(
                         "Runs a write once for an idempotency key, and repeats its reply.",
                         "idempotency-key",
                         "command",
                         "[argument ...]"));
         if (service.callerSince() != 0) {
-            builder.write(CallEnvelope.AS, Arity.atLeast(2), this::run, spec -> spec.flags("internal")
+            builder.write(CallEnvelope.AS, Arity.atLeast(2), writer, spec -> spec.flags("internal")
                     .help("Carries the user of a call; not for clients.", "user", "command", "[argument ...]"));
         }
         InterfaceDescription.declare(builder, service);
@@ -88,7 +90,7 @@ final class ServiceCommands {
             String user = lacksUser ? caller.user() : given.user();
             applier.replace(new CallEnvelope(user, given.key(), stored == null ? given.call() : stored).toCommand());
         } else if (method.isWrite()) {
-            table.dispatch(applier, command);
+            applier.write(writer, command);
         } else {
             applier.read(reader(method), command);
         }

@@ -25,7 +25,7 @@ final class ServiceInterface {
         }
     };
 
-    private final Map<String, ServiceMethod> byCommand = new TreeMap<>();
+    private final Map<String, ServiceMethod> byCommand = new HashMap<>();
     private final Map<Method, ServiceMethod> byMethod = new HashMap<>();
     private final int oldestVersion;
     private final int callerSince;
@@ -148,7 +148,7 @@ final class ServiceInterface {
 
     /** Returns the methods, sorted by name. */
     Collection<ServiceMethod> methods() {
-        return byCommand.values().stream().distinct().toList();
+        return new TreeMap<>(byCommand).values().stream().distinct().toList();
     }
 
     @Nullable

@@ -297,7 +297,7 @@ final class ServiceMethod {
                     ? KotlinImplementation.invoke(method, implementation, arguments)
                     : method.invoke(implementation, arguments);
             if (isAsynchronous) {
-                value = completedValue((CompletionStage<?>) value);
+                value = completedValue((CompletionStage<?>) Objects.requireNonNull(value));
             }
         } catch (InvocationTargetException | CompletionException e) {
             throw toError(KotlinExceptions.encode(method, Objects.requireNonNullElse(e.getCause(), e), write), version);

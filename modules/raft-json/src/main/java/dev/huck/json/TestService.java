@@ -176,6 +176,7 @@ public final class TestService<T> {
         }
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // The proxy returns the future to its caller.
     private @Nullable Object invoke(String user, Object proxy, Method method, Object[] arguments) throws Throwable {
         ServiceMethod called = service.find(method);
         if (called == null) {
