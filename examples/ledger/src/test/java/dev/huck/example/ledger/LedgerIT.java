@@ -150,6 +150,7 @@ class LedgerIT {
         assertTrue(node.get("/actuator/health/huck").contains("\"leader\""));
         assertTrue(node.get("/actuator/metrics/huck.has.leader").contains("measurements"));
         assertTrue(node.get("/actuator/metrics/huck.call").contains("huck.method"));
+        assertTrue(node.get("/actuator/metrics/huck.service.timers").contains("measurements"));
     }
 
     private void upgrade(Path changedProgram) throws Exception {

@@ -44,7 +44,7 @@ final class StandaloneBuild {
                 sources,
                 "install",
                 "-DskipTests",
-                "-Dmaven.javadoc.skip",
+                "-Dhuck.javadoc.internal=true",
                 "-Dmaven.source.skip",
                 "-pl",
                 ":huck-spring-boot-starter",
