@@ -99,7 +99,6 @@
     <gson.version>2.15.0</gson.version>
     <hash4j.version>0.31.0</hash4j.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <!-- 2.22.4 refuses a field name with half a surrogate pair, which released logs and snapshots may have. -->
     <jackson.version>2.22.3</jackson.version>
     <japicmp.version>0.27.0</japicmp.version>
     <jedis.version>8.0.2</jedis.version>

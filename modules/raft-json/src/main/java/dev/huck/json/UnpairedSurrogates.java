@@ -4,9 +4,8 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.io.IOContext;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStreamReader;
+import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
@@ -39,15 +38,31 @@ final class UnpairedSurrogates {
             @Override
             protected JsonParser _createParser(byte[] json, int start, int length, IOContext context)
                     throws IOException {
-                // Jackson's parser for bytes refuses such a key, and its slower parser for characters does not.
+                // Jackson refuses the escape in a key, but its slower parser for characters takes the surrogate itself.
                 return isEscapedIn(json, start, start + length)
-                        ? _createParser(
-                                new InputStreamReader(
-                                        new ByteArrayInputStream(json, start, length), StandardCharsets.UTF_8),
-                                context)
+                        ? _createParser(new StringReader(unescapeSurrogates(json, start, start + length)), context)
                         : super._createParser(json, start, length, context);
             }
         };
+    }
+
+    private static String unescapeSurrogates(byte[] json, int start, int end) {
+        StringBuilder text = new StringBuilder(end - start);
+        int copied = start;
+        int i = start;
+        while (i < end) {
+            char escaped = escaped(json, i, end);
+            if (Character.isSurrogate(escaped)) {
+                text.append(new String(json, copied, i - copied, StandardCharsets.UTF_8))
+                        .append(escaped);
+                i += ESCAPE_LENGTH;
+                copied = i;
+            } else {
+                i += json[i] == '\\' ? 2 : 1;
+            }
+        }
+        return text.append(new String(json, copied, end - copied, StandardCharsets.UTF_8))
+                .toString();
     }
 
     private static boolean isEscapedIn(byte[] json, int start, int end) {
