@@ -225,6 +225,7 @@ public final class Feed<E> {
 
     /**
      * Sets how much heap the events may take on each replica. Beyond that, the oldest events are deleted, read or not.
+     * A {@link DiskState} retains 4 MiB unless set, and at most an eighth of the usual maximum.
      *
      * @param bytes from 1 KiB to 1 GiB, and at most a quarter of the heap; 16 MiB unless set. An event takes its length and 64 bytes
      * @throws InterruptedException if the thread is interrupted

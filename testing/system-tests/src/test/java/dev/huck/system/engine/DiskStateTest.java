@@ -92,6 +92,26 @@ class DiskStateTest {
         return node;
     }
 
+    private static long retention(Node node) {
+        List<Result> fields = ((Result.Array) ask(node, "RAFT", "FEED", "INFO").orThrow()).elements();
+        assertEquals("retention-bytes", fields.get(8).asString());
+        return fields.get(9).asLong();
+    }
+
+    @Test
+    void feedRetainsOnlyWhatACommitCanCopy() throws Exception {
+        Node node = open("a");
+        assertEquals(4 << 20, retention(node));
+        long allowedInHeap = Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 4);
+        Result refusal = ask(node, "RAFT", "FEED", "RETAIN", allowedInHeap);
+        assertTrue(refusal.toString().contains("a state on disk"), refusal::toString);
+
+        ask(node, "RAFT", "FEED", "RETAIN", 1 << 20).orThrow();
+        backUp(node);
+        node.close();
+        assertEquals(1 << 20, retention(open("a")));
+    }
+
     private Path backUp(Node node) throws IOException {
         String id = ((Result.Array) ask(node, "RAFT", "SNAPSHOT", "NOW").orThrow())
                 .elements()

@@ -5,6 +5,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.core.server.connection.GroupChannel;
 import dev.huck.raft.core.server.feed.ReplicatedFeed;
@@ -20,6 +21,9 @@ final class FeedCommands {
     private static final long MIN_RETENTION_BYTES = 1 << 10;
     private static final long MAX_RETENTION_BYTES =
             Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 4);
+
+    /** While a state on disk commits, the heap has up to seven copies of the events. */
+    private static final long MAX_DISK_STATE_RETENTION_BYTES = MAX_RETENTION_BYTES / 8;
 
     private FeedCommands() {}
 
@@ -62,7 +66,16 @@ final class FeedCommands {
                 CommandSpec.of("raft|feed|retain", Arity.arity(3), "admin", "audit")
                         .check(FeedCommands::checkRetention)
                         .help("Sets the size beyond which the oldest events are deleted.", "bytes"),
-                FeedCommands::write);
+                FeedCommands::retain);
+    }
+
+    private static void retain(GroupChannel client, Command command) {
+        if (command.integer(2) > MAX_DISK_STATE_RETENTION_BYTES
+                && client.context().machine().capability(DiskState.class).isPresent()) {
+            throw new CommandException("ERR a state on disk copies its events at each commit, so it retains at most "
+                    + MAX_DISK_STATE_RETENTION_BYTES + " bytes (1/32 of the heap, and at most 128 MiB)");
+        }
+        write(client, command);
     }
 
     private static void read(GroupChannel client, Command command) {

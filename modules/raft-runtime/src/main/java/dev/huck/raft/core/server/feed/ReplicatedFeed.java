@@ -70,7 +70,7 @@ public final class ReplicatedFeed {
     private boolean isUsed() {
         return events.latest() > 0
                 || !consumers.isEmpty()
-                || events.retentionBytes() != RetainedEvents.DEFAULT_RETENTION_BYTES;
+                || events.isRetentionSet();
     }
 
     /** Returns the reply to {@code RAFT FEED INFO}. */

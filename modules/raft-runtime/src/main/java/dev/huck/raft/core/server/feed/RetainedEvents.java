@@ -17,6 +17,7 @@ import java.util.List;
 public final class RetainedEvents {
     // These sizes decide what a logged write deletes, so changing them would change a replay.
     static final long DEFAULT_RETENTION_BYTES = 16L << 20;
+    static final long DISK_STATE_RETENTION_BYTES = 4L << 20;
     static final int EVENT_OVERHEAD_BYTES = 64;
 
     /** @param offset the size of all events up to and including this one, from an arbitrary origin */
@@ -31,6 +32,18 @@ public final class RetainedEvents {
     private int head;
     private long lastTerm;
     private long retentionBytes = DEFAULT_RETENTION_BYTES;
+    private boolean isRetentionSet;
+
+    /** Lowers the default retention for a state on disk, whose commits copy all events. A set or restored retention stays. */
+    public void useDiskStateDefault() {
+        if (!isRetentionSet) {
+            retentionBytes = DISK_STATE_RETENTION_BYTES;
+        }
+    }
+
+    boolean isRetentionSet() {
+        return isRetentionSet;
+    }
 
     /** Adds an event, whose array the caller must not change, and returns its position. */
     public long append(byte[] content, long term, long nanos) {
@@ -60,6 +73,7 @@ public final class RetainedEvents {
 
     void retain(long bytes) {
         retentionBytes = bytes;
+        isRetentionSet = true;
         trim();
     }
 
@@ -161,7 +175,7 @@ public final class RetainedEvents {
 
     /** Fills this empty instance. */
     void restore(DataInput in) throws IOException {
-        retentionBytes = in.readLong();
+        retain(in.readLong());
         lastTerm = in.readLong();
         events.set(head, new Event(in.readLong(), NO_CONTENT, 0));
         for (int left = in.readInt(); left > 0; left--) {

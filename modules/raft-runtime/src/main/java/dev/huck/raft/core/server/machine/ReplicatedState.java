@@ -434,6 +434,9 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
         unverifiedUntil = 0;
         applied(restored.position().index(), restored.position().term(), restored.stamp());
         clients = with;
+        if (machines.disk() != null) {
+            with.feed().events().useDiskStateDefault();
+        }
         readPoint.setLead(with.timeLead().get());
         use(restored.configuration(), fresh);
         digest.begin(index, restored.digest());
