@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  *       directly.
  *   <li>{@code any_user}: every authenticated user who may use the group may send the command, which must not be a write.
  *   <li>{@code carries_command}: the first argument is followed by another command of the table, which this command runs. A user
- *       needs only the permissions for that other command.
+ *       needs only the permissions for that other command, unless this one is {@code internal}. This command needs memory
+ *       if the other one does.
  *   <li>{@code in_session}: the command may replace one of an exactly-once session, because it would replace a retry too.
  *   <li>{@code channel_first}, {@code channels_only}, {@code patterns_only}: the first argument is a channel, all
  *       arguments are channels, or all arguments are channel patterns. The user needs permission for those channels.

@@ -86,7 +86,9 @@ final class CommandResolver {
 
     /** Whether a command only runs the command that follows its first argument, and so needs just that command's rights. */
     private static boolean carriesCommand(@Nullable CommandSpec spec) {
-        return spec != null && spec.flags().contains("carries_command");
+        return spec != null
+                && spec.flags().contains("carries_command")
+                && !spec.flags().contains("internal");
     }
 
     /** Returns the {@code RAFT GROUP} command that a state machine's command stands for; null if there is none. */

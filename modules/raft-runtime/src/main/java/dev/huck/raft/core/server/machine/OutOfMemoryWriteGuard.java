@@ -114,6 +114,9 @@ public final class OutOfMemoryWriteGuard {
 
     private boolean needsMemory(Command command) {
         CommandSpec spec = state.machine().commands().spec(command);
+        if (spec != null && !needsMemory(spec) && spec.flags().contains("carries_command") && command.count() > 1) {
+            spec = state.machine().commands().spec(command.carried(1));
+        }
         return spec != null && needsMemory(spec);
     }
 
