@@ -16,6 +16,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers the reads of the feed from this replica, and lets them wait for events without a log entry. Applied events are committed, so
@@ -75,19 +76,34 @@ public final class FeedReader {
         return state.clients().feed().events().latest();
     }
 
+    /** Runs the query only when its reply is written, because all queued commands of a client start at once when it disconnects. */
     private Consumer<Reply> answer(Function<ReplicatedFeed, Object> query) {
-        String refusal = state.outOfServiceError();
+        String refusal = refusal(0);
         if (refusal != null) {
             return reply -> reply.error(refusal);
-        } else if (state.unverifiedUntil() > state.index()) {
-            return reply -> reply.error("LOADING this node is replaying its log; try again");
+        }
+        long index = state.index();
+        return reply -> write(query, index, reply);
+    }
+
+    private void write(Function<ReplicatedFeed, Object> query, long minIndex, Reply reply) {
+        String refusal = refusal(minIndex);
+        if (refusal != null) {
+            reply.error(refusal);
+            return;
         }
         try {
-            Object result = query.apply(state.clients().feed());
-            return reply -> reply.value(result);
+            reply.value(query.apply(state.clients().feed()));
         } catch (CommandException e) {
-            return reply -> reply.error(ApplicationErrors.message(e));
+            reply.error(ApplicationErrors.message(e));
         }
+    }
+
+    private @Nullable String refusal(long minIndex) {
+        String error = state.outOfServiceError();
+        return error == null && Math.max(minIndex, state.unverifiedUntil()) > state.index()
+                ? "LOADING this node is replaying its log; try again"
+                : error;
     }
 
     private CompletionStage<Void> awaitEvent(long after, BooleanSupplier isExpired) {

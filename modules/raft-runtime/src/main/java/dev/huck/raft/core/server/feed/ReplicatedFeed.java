@@ -68,9 +68,7 @@ public final class ReplicatedFeed {
     }
 
     private boolean isUsed() {
-        return events.latest() > 0
-                || !consumers.isEmpty()
-                || events.isRetentionSet();
+        return events.latest() > 0 || !consumers.isEmpty() || events.isRetentionSet();
     }
 
     /** Returns the reply to {@code RAFT FEED INFO}. */
