@@ -76,16 +76,25 @@ final class DeterministicIterationOrder {
                 || set instanceof EnumSet
                 || set instanceof CopyOnWriteArraySet
                 || set.spliterator().hasCharacteristics(Spliterator.ORDERED)
-                // Kotlin's buildSet and buildMap keep the order of insertion, but their spliterators do not say so.
-                || set.getClass().getName().startsWith("kotlin.collections.builders.");
+                || isFromKotlinBuilder(set);
+    }
+
+    /** Kotlin's buildSet and buildMap keep the order of insertion, but their spliterators do not say so. */
+    private static boolean isFromKotlinBuilder(Object container) {
+        Object set = container instanceof Map<?, ?> map ? map.keySet() : container;
+        return set.getClass().getName().startsWith("kotlin.collections.builders.");
     }
 
     /**
      * Returns a copy of an unordered set or map, sorted by the JSON text of its elements or keys. Returns ordered
      * containers unchanged.
+     *
+     * @param isState false for arguments and results. There, released builds sort the collections of Kotlin's builders,
+     *     and their logs must replay to the same results and timers
      */
-    static Object sorted(ObjectCodec codec, SerializerProvider provider, Object container) throws IOException {
-        if (isOrdered(container)) {
+    static Object sorted(ObjectCodec codec, SerializerProvider provider, Object container, boolean isState)
+            throws IOException {
+        if (isOrdered(container) && (isState || !isFromKotlinBuilder(container))) {
             return container;
         }
         // Sorting writes the elements. Without the copies, each level of nested sets would double the time.

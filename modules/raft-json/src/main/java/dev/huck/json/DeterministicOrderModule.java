@@ -30,7 +30,16 @@ import org.jspecify.annotations.Nullable;
  * them.
  */
 final class DeterministicOrderModule extends SimpleModule {
+    static final DeterministicOrderModule FOR_VALUES = new DeterministicOrderModule(false);
+    static final DeterministicOrderModule FOR_STATE = new DeterministicOrderModule(true);
+
     private static final long serialVersionUID = 1;
+
+    private final boolean isForState;
+
+    private DeterministicOrderModule(boolean isForState) {
+        this.isForState = isForState;
+    }
 
     @Override
     public void setupModule(SetupContext context) {
@@ -52,7 +61,7 @@ final class DeterministicOrderModule extends SimpleModule {
         }
     }
 
-    private static final class SortingSerializerModifier extends BeanSerializerModifier {
+    private final class SortingSerializerModifier extends BeanSerializerModifier {
         private static final long serialVersionUID = 1;
 
         @Override
@@ -68,7 +77,7 @@ final class DeterministicOrderModule extends SimpleModule {
         }
     }
 
-    private static final class SortingSerializer extends JsonSerializer<Object> implements ContextualSerializer {
+    private final class SortingSerializer extends JsonSerializer<Object> implements ContextualSerializer {
         private final JsonSerializer<Object> serializer;
 
         @SuppressWarnings("unchecked") // the serializer only receives values of the type that Jackson selected it for
@@ -99,10 +108,10 @@ final class DeterministicOrderModule extends SimpleModule {
         }
 
         /** A checksum does not depend on the order. */
-        private static Object sorted(Object value, JsonGenerator out, SerializerProvider provider) throws IOException {
+        private Object sorted(Object value, JsonGenerator out, SerializerProvider provider) throws IOException {
             return out instanceof HashingGenerator
                     ? value
-                    : DeterministicIterationOrder.sorted(out.getCodec(), provider, value);
+                    : DeterministicIterationOrder.sorted(out.getCodec(), provider, value, isForState);
         }
     }
 }

@@ -53,7 +53,7 @@ final class JsonStateCodec {
                     KotlinClassModule.FOR_STATE,
                     SinceModule.NEWEST)
             // The earlier module's serializers run first, so the index gets a set itself and not its sorted copy.
-            .addModules(new RestoreHintModule(), new DeterministicOrderModule(), new LosslessReadModule())
+            .addModules(new RestoreHintModule(), DeterministicOrderModule.FOR_STATE, new LosslessReadModule())
             .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
             .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS, SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
             .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)

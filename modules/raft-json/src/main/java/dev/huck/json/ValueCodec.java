@@ -118,7 +118,7 @@ final class ValueCodec {
                 .visibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
                 .visibility(PropertyAccessor.SETTER, Visibility.NONE)
                 .visibility(PropertyAccessor.FIELD, Visibility.ANY)
-                .addModules(new JavaTimeModule(), new Jdk8Module(), new DeterministicOrderModule())
+                .addModules(new JavaTimeModule(), new Jdk8Module(), DeterministicOrderModule.FOR_VALUES)
                 .addModules(new SinceModule(version), KotlinClassModule.FOR_VALUES)
                 .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
                 .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)

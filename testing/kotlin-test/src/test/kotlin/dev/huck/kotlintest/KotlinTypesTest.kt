@@ -1,6 +1,7 @@
 package dev.huck.kotlintest
 
 import dev.huck.json.Machines
+import dev.huck.json.TestService
 import dev.huck.raft.api.Machine
 import dev.huck.raft.api.SchemaAware
 import dev.huck.raft.api.Since
@@ -66,6 +67,22 @@ class KotlinTypesTest {
         assertEquals(checksum(machine), checksum(restored))
         copy.favorite!!.balance++
         assertNotEquals(checksum(machine), checksum(restored))
+    }
+
+    interface Tags {
+        @Write fun tags(): Map<String, Set<String>>
+    }
+
+    private class BuiltTags : Tags {
+        override fun tags() = buildMap {
+            put("y", buildSet { addAll(listOf("z", "a")) })
+            put("x", setOf("z", "a"))
+        }
+    }
+
+    @Test
+    fun resultsOfBuildersAreSortedAsInReleasedBuilds() {
+        assertEquals("{x=[z, a], y=[a, z]}", TestService.of(Tags::class.java, BuiltTags()).proxy().tags().toString())
     }
 
     private fun snapshot(machine: Machine) =
