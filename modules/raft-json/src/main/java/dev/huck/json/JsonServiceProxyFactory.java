@@ -1,11 +1,16 @@
 package dev.huck.json;
 
+import com.fasterxml.jackson.core.JsonParser;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.spi.ServiceProxyFactory;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Creates the proxies for services that {@link Machines#of} serves. Applications call {@link Client#as(Class)}. */
 public final class JsonServiceProxyFactory implements ServiceProxyFactory {
@@ -28,12 +33,39 @@ public final class JsonServiceProxyFactory implements ServiceProxyFactory {
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(type.getName() + " can't be the type of an event: " + e.getMessage(), e);
         }
-        return event -> decode(codec, event);
+        Set<String> components = ServiceTypes.isRecord(type)
+                ? ServiceTypes.members(type).stream()
+                        .flatMap(field -> Stream.of(field.getName(), StoredNames.of(field)))
+                        .collect(Collectors.toSet())
+                : null;
+        return event -> decode(codec, components, event);
+    }
+
+    /** Unknown properties are ignored, so any other record would be read as one of zeros and nulls. */
+    private static void requireSameRecord(Set<String> components, byte[] event) throws IOException {
+        try (JsonParser json = ValueCodec.JSON.createParser(event)) {
+            json.nextToken();
+            String name = json.nextFieldName();
+            if (SealedInterfaces.TYPE.equals(name)) {
+                throw new IOException("the event belongs to a sealed type");
+            }
+            while (name != null && !components.isEmpty() && !components.contains(name)) {
+                json.nextToken();
+                json.skipChildren();
+                name = json.nextFieldName();
+                if (name == null) {
+                    throw new IOException("the event has none of the components " + components);
+                }
+            }
+        }
     }
 
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // Class.cast would refuse a primitive type
-    private static <E> E decode(ValueCodec codec, byte[] event) {
+    private static <E> E decode(ValueCodec codec, @Nullable Set<String> components, byte[] event) {
         try {
+            if (components != null) {
+                requireSameRecord(components, event);
+            }
             return (E) codec.fromResult(new Result.Bulk(event));
         } catch (IOException | RuntimeException e) {
             throw new IllegalStateException(

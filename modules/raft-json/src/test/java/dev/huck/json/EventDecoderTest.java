@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.raft.api.Command;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -25,6 +26,16 @@ class EventDecoderTest {
         assertEquals(7L, decode(long.class, "7"));
         assertEquals("", decode(String.class, ""));
         assertEquals(Duration.ofSeconds(1), decode(Duration.class, "PT1S"));
+    }
+
+    @Test
+    void anotherRecordIsNotMistakenForTheAskedOne() {
+        assertThrows(IllegalStateException.class, () -> decode(Paid.class, "{\"@type\":\"Refunded\",\"amount\":3}"));
+        assertThrows(IllegalStateException.class, () -> decode(Paid.class, "{\"order\":{\"amount\":3}}"));
+        assertEquals(new Paid(3), decode(Paid.class, "{\"added\":[1],\"amount\":3}"));
+        Object emitted = new ValueCodec(ValueCodec.JSON.constructType(Paid.class)).toArgument(new Paid(3));
+        assertEquals(
+                new Paid(3), decode(Paid.class, Command.of("event", emitted).string(0)));
     }
 
     @Test
