@@ -20,7 +20,7 @@ final class ServiceCommands {
     static final int KEYS_PROTOCOL = 6;
 
     private static final String KEYS_TOO_EARLY = "ERR idempotency keys work once all members speak peer protocol "
-            + KEYS_PROTOCOL + "; nothing was done: upgrade Huck on all nodes";
+            + KEYS_PROTOCOL + "; nothing was done: upgrade Huck on all nodes, and raise a held version";
 
     private final ServiceInterface service;
     private final ServiceExecutor executor;
@@ -34,6 +34,11 @@ final class ServiceCommands {
         this.service = service;
         this.executor = executor;
         this.schemaUse = schemaUse;
+        table = buildTable();
+    }
+
+    /** Returns a new table in which a call with an idempotency key has additional flags. */
+    CommandTable buildTable(String... flagsOfKeyedCall) {
         CommandTable.Builder builder = CommandTable.builder();
         for (ServiceMethod method : service.methods()) {
             for (String name : method.names()) {
@@ -45,17 +50,18 @@ final class ServiceCommands {
             }
         }
         builder.write(CallEnvelope.ONCE, Arity.atLeast(2), writer, spec -> spec.flags("carries_command")
+                .flags(flagsOfKeyedCall)
                 .help(
                         "Runs a write once for an idempotency key, and repeats its reply.",
                         "idempotency-key",
                         "command",
                         "[argument ...]"));
         if (service.callerSince() != 0) {
-            builder.write(CallEnvelope.AS, Arity.atLeast(2), writer, spec -> spec.flags("internal")
+            builder.write(CallEnvelope.AS, Arity.atLeast(2), writer, spec -> spec.flags("internal", "carries_command")
                     .help("Carries the user of a call; not for clients.", "user", "command", "[argument ...]"));
         }
         InterfaceDescription.declare(builder, service);
-        table = builder.build();
+        return builder.build();
     }
 
     CommandTable table() {

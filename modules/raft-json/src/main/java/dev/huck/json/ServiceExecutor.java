@@ -26,6 +26,7 @@ final class ServiceExecutor {
     private final ServiceTimers timers;
     private final Map<JavaType, StatePath> hashedPaths = new HashMap<>();
     private IdempotencyKeys keys = new IdempotencyKeys(List.of());
+    private volatile boolean usesKeys;
 
     // These two fields belong to the running call.
     private @Nullable String user;
@@ -39,6 +40,11 @@ final class ServiceExecutor {
 
     ServiceTimers timers() {
         return timers;
+    }
+
+    /** Whether this instance has held an idempotency key. Thread-safe. */
+    boolean usesKeys() {
+        return usesKeys;
     }
 
     void read(ServiceMethod method, CallEnvelope envelope, ReadContext context, Reply reply) throws IOException {
@@ -74,6 +80,7 @@ final class ServiceExecutor {
             return new StoredReply(first.reply());
         }
         keys.requireRoom();
+        usesKeys = true;
         timers.queue().admitWrite(method.name());
         keyRetention = IdempotencyKeys.DEFAULT_RETENTION;
         StoredReply reply = new StoredReply();
@@ -164,6 +171,7 @@ final class ServiceExecutor {
     <T> T restore(TimerStorage.Split<T> saved) throws IOException {
         timers.restore(saved.timers());
         keys = new IdempotencyKeys(saved.keys());
+        usesKeys = keys.size() > 0;
         return saved.rest();
     }
 

@@ -33,6 +33,9 @@ abstract class ServiceMachine
     private final Object implementation;
     private final ServiceCommands dispatcher;
     private final CommandTable commands;
+    /** Makes the leader watch its heap. That may cost garbage collections, which a service without keys is spared. */
+    private final CommandTable commandsWithKeys;
+
     private final VersionRange versions;
     private final SchemaUse schemaUse;
     /** Null until it is needed, because a node creates several machines of which it asks only one. */
@@ -47,6 +50,7 @@ abstract class ServiceMachine
         schemaUse = SchemaUse.of(implementation.getClass());
         dispatcher = new ServiceCommands(service, executor, schemaUse);
         commands = dispatcher.table().withOwner(this);
+        commandsWithKeys = dispatcher.buildTable("may_grow").withOwner(this);
         int newest = Math.max(service.newestVersion(), SnapshottableServiceMachine.since(implementation.getClass()));
         for (Class<?> each = implementation.getClass(); each != null; each = each.getSuperclass()) {
             newest = Stream.<AnnotatedElement>concat(
@@ -173,7 +177,7 @@ abstract class ServiceMachine
 
     @Override
     public final CommandTable commands() {
-        return commands;
+        return executor.usesKeys() ? commandsWithKeys : commands;
     }
 
     @Override
