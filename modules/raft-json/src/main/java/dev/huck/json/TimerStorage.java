@@ -70,7 +70,28 @@ final class TimerStorage {
 
     /** Returns a snapshot that also has the timers and keys. */
     static Snapshot addTo(Snapshot data, Captured captured) {
-        return captured.isUsed ? prepend(captured::writeTo, data) : data;
+        if (!captured.isUsed) {
+            return data;
+        }
+        // The node copies a blocking snapshot into its heap, which may have no room for a copy of the keys.
+        boolean needsCopy = !captured.keys.isEmpty() && data.isBlocking() && !data.isDisabled();
+        return prepend(captured::writeTo, needsCopy ? copy(data) : data);
+    }
+
+    /** Returns a copy that another thread can write, or a blocking snapshot that reports why there is none. */
+    private static Snapshot copy(Snapshot blocking) {
+        try {
+            ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+            blocking.writeTo(new DataOutputStream(buffer));
+            byte[] bytes = buffer.toByteArray();
+            return out -> out.write(bytes);
+        } catch (IOException e) {
+            return Snapshot.blocking(out -> {
+                throw e;
+            });
+        } finally {
+            blocking.discard();
+        }
     }
 
     /** Returns a snapshot that writes a header before the data. */

@@ -29,7 +29,7 @@ class KeysInSmallHeapTest {
     static final class EmptyReports implements Reports {
         @Override
         public byte[] create() {
-            return new byte[50_000];
+            return new byte[100_000];
         }
     }
 
@@ -39,6 +39,7 @@ class KeysInSmallHeapTest {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx96m",
+                        "-XX:TieredStopAtLevel=1",
                         "-XX:+UseG1GC",
                         "-XX:+ExitOnOutOfMemoryError",
                         "-cp",
@@ -74,7 +75,8 @@ class KeysInSmallHeapTest {
                         .join();
             } while (!(result instanceof Result.Error));
             assertTrue(((Result.Error) result).message().startsWith("OOM "), result.toString());
-            assertEquals(50_000, reports.create().length);
+            assertEquals(100_000, reports.create().length);
+            client.send("raft", "snapshot", "now").toCompletableFuture().join().orThrow();
         }
     }
 }
