@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -102,7 +103,12 @@ class SnapshottableTest {
             Calls.withKey(cluster.as(Alarms.class), "key").ring("a");
             cluster.upgrade(() -> Machines.of(Alarms.class, new Migrated()));
             for (int node = 0; node < 3; node++) {
-                cluster.node(node).snapshot().toCompletableFuture().join();
+                try {
+                    cluster.node(node).snapshot().toCompletableFuture().join();
+                } catch (CompletionException e) {
+                    // The node may have taken this snapshot by itself.
+                    assertEquals("ERR Nothing new to snapshot", e.getCause().getMessage());
+                }
             }
             List.of(0, 1, 2).forEach(cluster::kill);
             List.of(0, 1, 2).forEach(cluster::restart);
