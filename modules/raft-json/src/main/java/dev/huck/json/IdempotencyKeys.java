@@ -23,6 +23,10 @@ final class IdempotencyKeys {
     // These constants decide the outcome of logged writes, so changing them would change a replay.
     static final int MAX_KEYS = 1_000_000;
     static final int MAX_REPLY_BYTES = 128 << 20;
+    /** Each commit of a state on disk copies all keys several times, which the node's check of its heap can't foresee. */
+    static final int MAX_COMMIT_POINT_BYTES = 8 << 20;
+
+    private static final int SAVED_BYTES_PER_KEY = 4 * Long.BYTES + Integer.BYTES;
     static final Duration DEFAULT_RETENTION = Duration.ofHours(24);
     static final Duration MAX_RETENTION = Duration.ofDays(3650);
     private static final int MAX_REMOVALS_PER_STEP = 10_000;
@@ -90,12 +94,20 @@ final class IdempotencyKeys {
     }
 
     /** Refuses a call whose outcome could not be kept. The last accepted reply may exceed the limit of bytes. */
-    void requireRoom() {
-        if (size() >= MAX_KEYS || replyBytes >= MAX_REPLY_BYTES) {
-            throw new CommandException("KEYSFULL a service keeps at most " + MAX_KEYS + " idempotency keys, with "
-                    + (MAX_REPLY_BYTES >> 20) + " MiB of results; nothing was done: try again when keys have expired,"
-                    + " and shorten their time with CallContext.retainKey");
+    void requireRoom(boolean isOnDisk) {
+        if (isOnDisk && (long) SAVED_BYTES_PER_KEY * size() + replyBytes >= MAX_COMMIT_POINT_BYTES) {
+            throw full("a DiskState keeps at most " + (MAX_COMMIT_POINT_BYTES >> 20)
+                    + " MiB of idempotency keys and results");
         }
+        if (size() >= MAX_KEYS || replyBytes >= MAX_REPLY_BYTES) {
+            throw full("a service keeps at most " + MAX_KEYS + " idempotency keys, with " + (MAX_REPLY_BYTES >> 20)
+                    + " MiB of results");
+        }
+    }
+
+    private static CommandException full(String limit) {
+        return new CommandException("KEYSFULL " + limit + "; nothing was done: try again when keys have expired,"
+                + " and shorten their time with CallContext.retainKey");
     }
 
     void add(Outcome outcome) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.ComparableState;
+import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
@@ -79,7 +80,7 @@ final class ServiceExecutor {
             }
             return new StoredReply(first.reply());
         }
-        keys.requireRoom();
+        keys.requireRoom(implementation instanceof DiskState);
         usesKeys = true;
         timers.queue().admitWrite(method.name());
         keyRetention = IdempotencyKeys.DEFAULT_RETENTION;

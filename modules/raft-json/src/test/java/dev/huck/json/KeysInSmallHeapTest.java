@@ -12,9 +12,10 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("ci")
 @Timeout(120)
@@ -33,8 +34,16 @@ class KeysInSmallHeapTest {
         }
     }
 
-    @Test
-    void keysAreRefusedBeforeTheyFillTheHeap(@TempDir Path folder) throws Exception {
+    static final class EmptyReportsOnDisk extends FileStore implements Reports {
+        @Override
+        public byte[] create() {
+            return new byte[100_000];
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keysAreRefusedBeforeTheyFillTheHeap(boolean isOnDisk, @TempDir Path folder) throws Exception {
         Path output = folder.resolve("output");
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -47,7 +56,8 @@ class KeysInSmallHeapTest {
                                 + File.pathSeparator
                                 + System.getProperty("jdk.module.path", ""),
                         KeysInSmallHeapTest.class.getName(),
-                        folder.resolve("data").toString())
+                        folder.resolve("data").toString(),
+                        String.valueOf(isOnDisk))
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
@@ -59,11 +69,14 @@ class KeysInSmallHeapTest {
     }
 
     public static void main(String[] arguments) {
+        boolean isOnDisk = Boolean.parseBoolean(arguments[1]);
         Options options = Options.builder()
                 .directory(Path.of(arguments[0]))
                 .address("127.0.0.1:0")
                 .build();
-        try (Node node = Node.open(options, () -> Machines.of(Reports.class, new EmptyReports()));
+        try (Node node = Node.open(
+                        options,
+                        () -> Machines.of(Reports.class, isOnDisk ? new EmptyReportsOnDisk() : new EmptyReports()));
                 Client client = node.client()) {
             Reports reports = client.as(Reports.class);
             reports.create();
@@ -74,7 +87,8 @@ class KeysInSmallHeapTest {
                         .toCompletableFuture()
                         .join();
             } while (!(result instanceof Result.Error));
-            assertTrue(((Result.Error) result).message().startsWith("OOM "), result.toString());
+            assertTrue(
+                    ((Result.Error) result).message().startsWith(isOnDisk ? "KEYSFULL " : "OOM "), result.toString());
             assertEquals(100_000, reports.create().length);
             client.send("raft", "snapshot", "now").toCompletableFuture().join().orThrow();
         }
