@@ -27,6 +27,7 @@
     <module>log-chronicle</module>
     <module>transport-redcon</module>
     <module>modules/script-lua</module>
+    <module>modules/backup-s3</module>
     <module>testing/raft-testkit</module>
     <module>modules/huck-log</module>
     <module>modules/service-http</module>
@@ -93,6 +94,7 @@
     <archunit.version>1.5.1</archunit.version>
     <asm.version>9.11.1</asm.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <chronicle-core.version>2026.5</chronicle-core.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
     <gdx-jnigen-loader.version>2.5.2</gdx-jnigen-loader.version>

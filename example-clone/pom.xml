@@ -62,6 +62,11 @@
     </dependency>
     <dependency>
       <groupId>dev.huck</groupId>
+      <artifactId>backup-s3</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
       <artifactId>log-chronicle</artifactId>
       <scope>runtime</scope>
     </dependency>

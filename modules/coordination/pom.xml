@@ -39,6 +39,11 @@
     </dependency>
     <dependency>
       <groupId>dev.huck</groupId>
+      <artifactId>backup-s3</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
       <artifactId>service-http</artifactId>
     </dependency>
     <dependency>

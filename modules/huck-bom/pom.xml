@@ -86,6 +86,11 @@
       </dependency>
       <dependency>
         <groupId>dev.huck</groupId>
+        <artifactId>backup-s3</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.huck</groupId>
         <artifactId>huck-metrics</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -21,6 +21,7 @@ module dev.huck.raft.api {
             dev.huck.service.http,
             dev.huck.transport.redcon;
 
+    uses dev.huck.raft.api.spi.BackupStoreProvider;
     uses dev.huck.raft.api.spi.DiscoveryProvider;
     uses dev.huck.raft.api.spi.Engine;
     uses dev.huck.raft.api.spi.LiveSetting;

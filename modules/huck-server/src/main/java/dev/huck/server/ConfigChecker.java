@@ -6,6 +6,7 @@ import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.api.internal.KeyStoreFile;
 import dev.huck.raft.api.internal.PathNames;
 import dev.huck.raft.api.internal.Pem;
+import dev.huck.raft.api.internal.StorePath;
 import dev.huck.raft.api.internal.TlsFiles;
 import dev.huck.raft.api.internal.TransportCheck;
 import dev.huck.raft.api.spi.Providers;
@@ -87,7 +88,9 @@ final class ConfigChecker {
     }
 
     private void checkBackup() {
-        if (options.restore().isPresent() && !Files.isReadable(options.restore().get())) {
+        if (options.restore().isPresent()
+                && !(options.restore().get() instanceof StorePath)
+                && !Files.isReadable(options.restore().get())) {
             throw invalid(Setting.RESTORE, "the file doesn't exist or can't be read");
         }
     }

@@ -159,10 +159,10 @@ final class ServerSettings {
         ifSet(Setting.LEADER_PRIORITY, value -> options.leaderPriority(value.asInt(0, 1000)));
         ifSet(Setting.LEARNER, value -> options.learner(value.asBoolean()));
         ifSet(Setting.READMIT, value -> options.readmit(value.asBoolean()));
-        ifSet(Setting.RESTORE, value -> options.restore(value.asPath()));
+        ifSet(Setting.RESTORE, value -> options.restore(value.asBackupPath()));
         ifSet(Setting.RESTORE_BEFORE, value -> options.restoreBefore(restorePoint(value)));
         ifSet(Setting.RESTORE_NODES, value -> options.restoreNodes(value.asInt(1, 10_000)));
-        ifSet(Setting.BACKUP_DIR, value -> options.backupDirectory(value.asPath()));
+        ifSet(Setting.BACKUP_DIR, value -> options.backupDirectory(value.asBackupPath()));
         ifSet(Setting.BACKUP_INTERVAL, value -> options.backupInterval(value.asDuration()));
         // A number of seconds that is taken for milliseconds would delete the backups early.
         ifSet(Setting.BACKUP_RETENTION, value -> options.backupRetention(value.asRetention()));

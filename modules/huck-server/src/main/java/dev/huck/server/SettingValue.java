@@ -2,7 +2,9 @@ package dev.huck.server;
 
 import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.api.internal.PathNames;
+import dev.huck.raft.api.internal.StorePath;
 import dev.huck.raft.api.internal.Texts;
+import dev.huck.raft.api.spi.BackupStore;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,6 +47,18 @@ record SettingValue(String name, String value, SettingSource source, boolean sec
     }
 
     /** Parses the path of a file or a folder. */
+    /** Like {@link #asPath}, but also accepts the URL of a backup store. */
+    Path asBackupPath() {
+        if (!StorePath.isUrl(value)) {
+            return asPath();
+        }
+        try {
+            return BackupStore.path(value);
+        } catch (IllegalArgumentException e) {
+            throw invalid(String.valueOf(e.getMessage()));
+        }
+    }
+
     Path asPath() {
         String refusal = value.isBlank() ? "a path is needed" : PathNames.refusal(value);
         if (refusal != null) {

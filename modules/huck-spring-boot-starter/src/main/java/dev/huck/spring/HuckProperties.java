@@ -2,6 +2,7 @@ package dev.huck.spring;
 
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.RestorePoint;
+import dev.huck.raft.api.spi.BackupStore;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -146,6 +147,9 @@ final class HuckProperties {
         Class<?> type = setter.getParameterTypes()[0];
         if (type == Duration.class) {
             return parseDuration(text);
+        }
+        if (setter.getName().equals("backupDirectory") || setter.getName().equals("restore")) {
+            return BackupStore.path(text);
         }
         if (type == Path.class) {
             return Path.of(text); // Spring's conversion would look on the class path first.

@@ -634,7 +634,8 @@ public final class Options {
 
     /**
      * The folder to which this node writes backups and archives the log. Nodes may share it. A folder that is full,
-     * missing or slow does not affect the cluster, but fails the check {@link Health#BACKUPS}.
+     * missing or slow does not affect the cluster, but fails the check {@link Health#BACKUPS}. For a URL such as
+     * {@code s3://bucket/prefix}, here and in {@link #restore}, see {@link dev.huck.raft.api.spi.BackupStore#path}.
      *
      * @return the folder; empty by default, for no backups
      */

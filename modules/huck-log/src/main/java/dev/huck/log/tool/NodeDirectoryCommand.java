@@ -1,6 +1,8 @@
 package dev.huck.log.tool;
 
+import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.NodeDirectory;
+import dev.huck.raft.api.spi.BackupStore;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -14,8 +16,9 @@ import picocli.CommandLine.Spec;
 abstract class NodeDirectoryCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "DIR",
-            description = "a stopped node's directory, or a folder of backups. For info and verify also a backup file")
-    private Path path = Path.of("");
+            description =
+                    "a stopped node's directory, or a folder or URL of backups. For info and verify also a backup file")
+    private String location = "";
 
     @Option(
             names = "--group",
@@ -29,11 +32,19 @@ abstract class NodeDirectoryCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() {
-        try (NodeDirectory directory = NodeDirectory.open(path)) {
+        try (NodeDirectory directory = NodeDirectory.open(path())) {
             directory.notes().forEach(note -> spec.commandLine().getErr().println("note: " + note));
             return run(
                     group == null ? directory : directory.group(group),
                     spec.commandLine().getOut());
+        }
+    }
+
+    private Path path() {
+        try {
+            return BackupStore.path(location);
+        } catch (IllegalArgumentException e) {
+            throw new HuckException.StartFailed("ERR " + e.getMessage(), e);
         }
     }
 

@@ -49,8 +49,10 @@ public final class PathNames {
      */
     public static void check(Options options) {
         check("directory", options.directory());
-        options.backupDirectory().ifPresent(path -> check("backupDirectory", path));
-        options.restore().ifPresent(path -> check("restore", path));
+        options.backupDirectory()
+                .filter(path -> !(path instanceof StorePath))
+                .ifPresent(path -> check("backupDirectory", path));
+        options.restore().filter(path -> !(path instanceof StorePath)).ifPresent(path -> check("restore", path));
         options.tlsCert().ifPresent(path -> check("tlsCert", path));
         options.tlsKey().ifPresent(path -> check("tlsKey", path));
         options.tlsCa().ifPresent(path -> check("tlsCa", path));
@@ -65,7 +67,9 @@ public final class PathNames {
         }
         String shown = Texts.withoutUrlSecrets(path.toString());
         if (!hasData(path.toString())) {
-            throw new HuckException.StartFailed("ERR " + option + " '" + shown + "': " + mistake, null);
+            boolean isStore = shown.startsWith("s3:") && (option.equals("backupDirectory") || option.equals("restore"));
+            String hint = isStore ? ". For a bucket, use BackupStore.path instead of Path.of" : "";
+            throw new HuckException.StartFailed("ERR " + option + " '" + shown + "': " + mistake + hint, null);
         }
         LoggerFactory.getLogger(PathNames.class)
                 .warn(

@@ -8,6 +8,7 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.LoggedEntry;
 import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.internal.StorePath;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.core.backup.BackupFolders;
@@ -54,10 +55,13 @@ public final class OfflineNodeDirectory implements NodeDirectory {
                 return BackupFolders.openFile(directory);
             }
             Path real = directory.toRealPath();
-            if (!isNodeDirectory(real)) {
+            if (real instanceof StorePath || !isNodeDirectory(real)) {
                 NodeDirectory backups = BackupFolders.open(real);
                 if (backups != null) {
                     return backups;
+                }
+                if (real instanceof StorePath) {
+                    throw new IOException(real + " has no backups");
                 }
                 Path above = real.getParent();
                 boolean within = above != null && isNodeDirectory(above);

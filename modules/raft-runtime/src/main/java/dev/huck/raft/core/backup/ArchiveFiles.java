@@ -1,5 +1,6 @@
 package dev.huck.raft.core.backup;
 
+import dev.huck.raft.api.internal.StorePath;
 import dev.huck.raft.core.platform.jvm.FileSystemDisk;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -9,15 +10,21 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.Set;
 
 /** Creates the files and folders of an archive, accessible to their owner only where the file system supports that. */
 final class ArchiveFiles {
     private ArchiveFiles() {}
 
+    /** Whether a path is in a {@link BackupStore}, which can't append or rename, and may charge for each request. */
+    static boolean isInStore(Path path) {
+        return path instanceof StorePath;
+    }
+
     /** Creates a folder and its parents. */
     static void createFolders(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
+        if (!isInStore(folder) && !Files.isDirectory(folder)) {
             Files.createDirectories(folder, FileSystemDisk.ownerOnly(folder, "rwx------"));
             syncParent(folder);
         }
@@ -32,11 +39,27 @@ final class ArchiveFiles {
     }
 
     /** Replaces the content of a small file durably. A reader may see a part of it. */
-    static void writeText(Path file, String text) throws IOException {
+    static void write(Path file, byte[] bytes) throws IOException {
+        if (file instanceof StorePath object) {
+            object.store()
+                    .write(
+                            object.key(),
+                            bytes.length,
+                            (at, count) -> Arrays.copyOfRange(bytes, (int) at, (int) at + count));
+            return;
+        }
+        boolean isNew = Files.notExists(file);
         try (FileChannel channel = create(file)) {
-            Channels.newOutputStream(channel).write(text.getBytes(StandardCharsets.UTF_8));
+            Channels.newOutputStream(channel).write(bytes);
             channel.force(false);
         }
+        if (isNew) {
+            syncParent(file);
+        }
+    }
+
+    static void writeText(Path file, String text) throws IOException {
+        write(file, text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns the content of a small file; empty if there is no such file. */

@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -65,10 +66,7 @@ record ArchiveSegment(Path file, long first, long writer) {
                     new BufferedOutputStream(Channels.newOutputStream(channel.position(offset)), BUFFER_BYTES);
             for (LogEntry entry : entries) {
                 byte[] payload = entry.payload();
-                ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
-                header.putInt(payload.length).putLong(entry.index()).putLong(entry.term());
-                header.putInt(Checksums.of(payload, 0, payload.length));
-                out.write(Checksums.putTrailer(header.array()));
+                out.write(headerOf(entry));
                 for (int at = 0; at < payload.length; at += BUFFER_BYTES) {
                     out.write(payload, at, Math.min(BUFFER_BYTES, payload.length - at));
                 }
@@ -87,6 +85,15 @@ record ArchiveSegment(Path file, long first, long writer) {
         return length;
     }
 
+    /** Returns the bytes that precede an entry's payload. */
+    static byte[] headerOf(LogEntry entry) {
+        byte[] payload = entry.payload();
+        ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
+        header.putInt(payload.length).putLong(entry.index()).putLong(entry.term());
+        header.putInt(Checksums.of(payload, 0, payload.length));
+        return Checksums.putTrailer(header.array());
+    }
+
     /** Passes the entries from an index on to a visitor, until the file ends or is damaged. */
     End read(long from, EntryVisitor visitor) throws IOException {
         return read(0, first, from, visitor);
@@ -94,7 +101,7 @@ record ArchiveSegment(Path file, long first, long writer) {
 
     private End read(long offset, long indexAtOffset, long from, EntryVisitor visitor) throws IOException {
         long next = indexAtOffset;
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+        try (SeekableByteChannel channel = Files.newByteChannel(file)) {
             long remaining = channel.size() - offset;
             InputStream in = new BufferedInputStream(Channels.newInputStream(channel.position(offset)), BUFFER_BYTES);
             for (; remaining >= HEADER_BYTES; next++) {

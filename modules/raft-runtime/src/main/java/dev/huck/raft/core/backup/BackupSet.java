@@ -6,8 +6,6 @@ import dev.huck.raft.core.platform.jvm.ReadOnlyDisk;
 import dev.huck.raft.core.platform.storage.BackupFile;
 import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
 import java.io.IOException;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,10 +39,7 @@ record BackupSet(Path path) {
         for (String group : groups) {
             lines.append(group).append(identityOf(group)).append('\n');
         }
-        try (FileChannel file = ArchiveFiles.create(path.resolve(MANIFEST))) {
-            Channels.newOutputStream(file).write(lines.toString().getBytes(StandardCharsets.ISO_8859_1));
-            file.force(true);
-        }
+        ArchiveFiles.writeText(path.resolve(MANIFEST), lines.toString());
     }
 
     /** Says that a group's file was written for another group; otherwise null. An operator may have added any backup of the group. */

@@ -5,9 +5,11 @@ import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.internal.StorePath;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.raft.core.platform.jvm.ContentFile;
 import dev.huck.raft.core.platform.jvm.FileSystemDisk;
 import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
@@ -15,6 +17,7 @@ import dev.huck.raft.core.platform.storage.BackupFile;
 import dev.huck.raft.core.server.command.GroupBackupCommand;
 import dev.huck.raft.core.server.connection.LocalClient;
 import java.io.IOException;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -85,17 +88,21 @@ public final class BackupSetWriter implements GroupBackupCommand.Writer {
     /** The folder gets its name only when it has all groups that can be reached. */
     private Path write(Groups groups, Map<String, String> missing) throws IOException {
         Path parent = options.backupDirectory().orElse(null);
+        String name = FOLDER_NAME.format(options.clock().instant());
+        if (parent != null && ArchiveFiles.isInStore(parent)) {
+            return upload(groups, new BackupSet(parent.resolve(name)), missing);
+        }
         if (parent == null) {
             parent = options.directory().resolve("backups");
             ArchiveFiles.createFolders(parent);
         } else if (!Files.isDirectory(parent)) {
             throw new NoSuchFileException(parent.toString()); // Its volume may have been unmounted.
         }
-        Path folder = parent.resolve(FOLDER_NAME.format(options.clock().instant()));
+        Path folder = parent.resolve(name);
         Path temporary = Files.createTempDirectory(parent, "incomplete-");
         try {
             try (FileSystemDisk disk = new FileSystemDisk(temporary)) {
-                new BackupSet(temporary).writeManifest(copyAll(groups, disk, missing));
+                new BackupSet(temporary).writeManifest(copyAll(groups, disk, missing, group -> {}));
             }
             Files.delete(temporary.resolve("LOCK"));
             for (String group : missing.keySet()) {
@@ -110,8 +117,34 @@ public final class BackupSetWriter implements GroupBackupCommand.Writer {
         return folder.toAbsolutePath().normalize();
     }
 
+    /** Each group passes through the node's disk. The default group comes last, as its file makes the folder a backup. */
+    private Path upload(Groups groups, BackupSet target, Map<String, String> missing) throws IOException {
+        BackupSet local = new BackupSet(options.directory().resolve("snapshots.upload"));
+        CopyListener upload = group -> {
+            StorePath object = (StorePath) target.fileOf(group);
+            try (SeekableByteChannel file = Files.newByteChannel(local.fileOf(group))) {
+                object.store()
+                        .write(object.key(), file.size(), ContentFile.of(file).content());
+            }
+            Files.delete(local.fileOf(group));
+        };
+        FileSystemDisk.deleteAll(local.path());
+        try (FileSystemDisk disk = new FileSystemDisk(local.path())) {
+            target.writeManifest(copyAll(groups, disk, missing, upload));
+            upload.onCopied(Groups.DEFAULT);
+        } finally {
+            FileSystemDisk.deleteAll(local.path());
+        }
+        return target.path();
+    }
+
+    private interface CopyListener {
+        void onCopied(String group) throws IOException;
+    }
+
     /** Returns the further groups that have supplied a snapshot, and adds the others to {@code missing}, with the reasons. */
-    private List<String> copyAll(Groups groups, Disk disk, Map<String, String> missing) throws IOException {
+    private List<String> copyAll(Groups groups, Disk disk, Map<String, String> missing, CopyListener listener)
+            throws IOException {
         List<String> copied = new ArrayList<>();
         for (GroupRecord group : copy(groups, Groups.DEFAULT, disk).groups().values()) {
             if (!group.isReady()) {
@@ -119,6 +152,7 @@ public final class BackupSetWriter implements GroupBackupCommand.Writer {
             }
             try {
                 copy(groups, group.name(), disk);
+                listener.onCopied(group.name());
                 copied.add(group.name());
             } catch (GroupUnavailable e) {
                 missing.put(group.name(), String.valueOf(e.getMessage()));

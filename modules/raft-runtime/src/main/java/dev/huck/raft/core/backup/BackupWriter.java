@@ -4,21 +4,20 @@ import dev.huck.raft.api.ConfigurationInfo;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Role;
+import dev.huck.raft.api.internal.StorePath;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.raft.core.platform.jvm.ContentFile;
 import dev.huck.raft.core.platform.jvm.ReadOnlyDisk;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.BackupFile;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.Collections;
@@ -38,7 +37,7 @@ import org.slf4j.Logger;
  */
 final class BackupWriter {
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
-    private static final int CHUNK_BYTES = 1 << 20;
+
     private static final long POLL_MILLIS = 10;
 
     /** A snapshot that takes longer is left for a later call, so that a stalled group does not hold up the others. */
@@ -275,29 +274,24 @@ final class BackupWriter {
 
     private void write(long writer, long mustCover, SnapshotSource source) throws IOException {
         Path temporary = BackupRetention.temporaryFile(folder, writer);
-        if (Files.getFileStore(folder).getUsableSpace() < snapshots.newestBytes()) {
+        boolean isLocal = !ArchiveFiles.isInStore(folder);
+        if (isLocal && Files.getFileStore(folder).getUsableSpace() < snapshots.newestBytes()) {
             throw new IOException(folder + " has no space for " + snapshots.newestBytes() + " bytes");
         }
         long index;
         try {
-            // The file is created first, so that an unusable folder costs no snapshot.
-            try (FileChannel channel = ArchiveFiles.create(temporary)) {
-                SnapshotInfo snapshot = source.get();
-                if (snapshot == null) {
-                    return;
-                }
-                index = snapshot.position().index();
-                if (index < mustCover) {
-                    throw new IOException("the snapshot does not cover the gap in the archived log yet");
-                }
-                copy(snapshot, channel);
+            // The file is created first, so that an unusable folder or store costs no snapshot.
+            ArchiveFiles.write(temporary, new byte[0]);
+            SnapshotInfo snapshot = source.get();
+            if (snapshot == null) {
+                return;
             }
-            try (Disk.File copy = ReadOnlyDisk.openFile(temporary)) {
-                BackupFile.check(copy, temporary.toString());
+            index = snapshot.position().index();
+            if (index < mustCover) {
+                throw new IOException("the snapshot does not cover the gap in the archived log yet");
             }
             Path file = ArchiveFolder.backupFile(folder, cluster, index);
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-            ArchiveFiles.syncParent(file);
+            copy(snapshot, temporary, file);
             LOG.info("wrote the backup {}", file);
         } finally {
             Files.deleteIfExists(temporary);
@@ -348,13 +342,30 @@ final class BackupWriter {
         return snapshot;
     }
 
-    private void copy(SnapshotInfo snapshot, FileChannel channel) throws IOException {
-        OutputStream out = Channels.newOutputStream(channel);
-        for (long at = 0; at < snapshot.length(); at += CHUNK_BYTES) {
+    /** Only a verified copy gets the name of a backup. */
+    private void copy(SnapshotInfo snapshot, Path temporary, Path file) throws IOException {
+        // Reading the first byte verifies the whole snapshot, so that is done once, although a store may read
+        // repeatedly.
+        byte[] first = snapshots.read(snapshot, 0, 1);
+        ContentFile source = new ContentFile(snapshot.length(), (at, count) -> {
             checkRunning();
-            out.write(snapshots.read(snapshot, at, (int) Math.min(CHUNK_BYTES, snapshot.length() - at)));
+            return at == 0 && count > 0
+                    ? ByteBuffer.allocate(count)
+                            .put(first)
+                            .put(snapshots.read(snapshot, 1, count - 1))
+                            .array()
+                    : snapshots.read(snapshot, at, count);
+        });
+        if (file instanceof StorePath object) {
+
+            object.store().write(object.key(), source.length(), source.content());
+        } else {
+            FolderStore.copy(source, temporary);
+            try (Disk.File copy = ReadOnlyDisk.openFile(temporary)) {
+                BackupFile.check(copy, temporary.toString());
+            }
+            FolderStore.rename(temporary, file);
         }
-        channel.force(true);
     }
 
     private void checkRunning() throws IOException {

@@ -16,8 +16,9 @@ import java.util.stream.Collectors;
  * @param index the entry that was confirmed
  * @param nanos since the epoch; 0 if there is no confirmation
  * @param logAhead the least by which the log's times were ahead of the clocks then; 0 if that is too little to tell
+ * @param delay how much later a healthy node may record its next confirmation, beyond {@link #MAX_LAG_NANOS}
  */
-record ConfirmedTime(long index, long nanos, long logAhead) {
+record ConfirmedTime(long index, long nanos, long logAhead, long delay) {
     /** Times that differ by less may do so because of delays. */
     static final long TOLERANCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -31,25 +32,34 @@ record ConfirmedTime(long index, long nanos, long logAhead) {
                 .sorted(Comparator.comparingLong(ArchiveProgress.Confirmation::nanos)
                         .reversed())
                 .toList();
+        boolean isInStore = ArchiveFiles.isInStore(archive.path());
+        long busyDelay = isInStore ? UploadSchedule.PERIOD_NANOS : 0;
+        long idleDelay = isInStore ? UploadSchedule.IDLE_PERIOD_NANOS : 0;
         for (ArchiveProgress.Confirmation each : all) {
             long next = wallTimeOf(archive, each.index() + 1);
-            if (!isOutvoted(each, all) && (next == 0 || each.nanos() - next <= TOLERANCE_NANOS)) {
+            if (!isOutvoted(each, all, idleDelay) && (next == 0 || each.nanos() - next <= TOLERANCE_NANOS)) {
                 long ahead = wallTimeOf(archive, each.index()) - each.nanos();
-                return new ConfirmedTime(each.index(), each.nanos(), ahead > TOLERANCE_NANOS ? ahead : 0);
+                boolean wasIdle = next == 0 && -ahead >= busyDelay;
+                return new ConfirmedTime(
+                        each.index(),
+                        each.nanos(),
+                        ahead > TOLERANCE_NANOS ? ahead : 0,
+                        wasIdle ? idleDelay : busyDelay);
             }
         }
-        return new ConfirmedTime(0, 0, 0);
+        return new ConfirmedTime(0, 0, 0, busyDelay);
     }
 
     /** No node gets a confirmation without a quorum. So if two others agree on a much earlier time for the same log, its clock is wrong. */
-    private static boolean isOutvoted(ArchiveProgress.Confirmation one, List<ArchiveProgress.Confirmation> descending) {
+    private static boolean isOutvoted(
+            ArchiveProgress.Confirmation one, List<ArchiveProgress.Confirmation> descending, long delay) {
         List<ArchiveProgress.Confirmation> others = descending.stream()
                 .filter(each -> each.index() >= one.index())
                 .collect(Collectors.toCollection(ArrayList::new));
         others.remove(one);
         return others.size() >= 2
-                && one.nanos() - others.get(0).nanos() > MAX_LAG_NANOS
-                && others.get(0).nanos() - others.get(1).nanos() <= MAX_LAG_NANOS;
+                && one.nanos() - others.get(0).nanos() > MAX_LAG_NANOS + delay
+                && others.get(0).nanos() - others.get(1).nanos() <= MAX_LAG_NANOS + delay;
     }
 
     /** Returns 0 if the archive lacks the entry, or the entry has no time. */

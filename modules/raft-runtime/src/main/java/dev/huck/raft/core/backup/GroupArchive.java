@@ -81,8 +81,7 @@ record GroupArchive(Path home, String name, long id, long clusterId) {
     void addReplica(long number) throws IOException {
         Path marker = path().resolve("replica-" + number);
         if (Files.notExists(marker)) {
-            ArchiveFiles.create(marker).close();
-            ArchiveFiles.syncParent(marker);
+            ArchiveFiles.write(marker, new byte[0]);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.huck.raft.core.backup;
 
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.RestorePoint;
+import dev.huck.raft.api.spi.BackupStore;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.model.group.RestoreSource;
@@ -246,7 +247,7 @@ public final class GroupBackupFinder {
 
     /** A group that was itself being restored has only the backup that it was to be founded from. */
     private static RestoreSource verifyPending(RestoreSource source) throws IOException {
-        if (Files.notExists(Path.of(source.path()))) {
+        if (Files.notExists(BackupStore.path(source.path()))) {
             throw new IOException("it was being restored from " + source.path() + ", which is missing");
         }
         return source.awaiting(0);

@@ -6,6 +6,7 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Sharding;
+import dev.huck.raft.api.spi.BackupStore;
 import dev.huck.raft.core.model.group.RestoreSource;
 import dev.huck.raft.core.model.group.ShardTable;
 import dev.huck.raft.core.platform.env.Disk;
@@ -64,7 +65,7 @@ public record GroupBackupLoader(
             Supplier<? extends Machine> kind,
             RestoreInput.FileRestorer result)
             throws IOException {
-        Path path = locate(Path.of(source.path()));
+        Path path = locate(BackupStore.path(source.path()));
         Path work = options.directory().resolve(SCRATCH_FOLDER);
         LOG.info("loading the group '{}' from {}", group, path);
         FileSystemDisk.deleteAll(work);
@@ -107,7 +108,7 @@ public record GroupBackupLoader(
         Path found = recorded;
         Path own = options.restore().orElse(null);
         for (int from = 0; own != null && from < recorded.getNameCount() && Files.notExists(found); from++) {
-            found = own.resolve(recorded.subpath(from, recorded.getNameCount()));
+            found = own.resolve(recorded.subpath(from, recorded.getNameCount()).toString());
         }
         if (Files.notExists(found)) {
             throw new IOException("this node's machine has no " + recorded + ": mount or copy the backups there");

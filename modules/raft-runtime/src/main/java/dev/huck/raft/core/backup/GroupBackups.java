@@ -36,6 +36,8 @@ final class GroupBackups implements Backups {
     /** While no backup is due, a replica lists its folder only once in this many periods. */
     private static final int REPLICA_LISTING_PERIODS = 60;
 
+    private static final int STORE_LISTINGS_PER_INTERVAL = 4;
+
     private final ScheduledBackups node;
     private final @Nullable ReplicaIdentity replica;
     private final ClusterAdmin admin;
@@ -58,6 +60,9 @@ final class GroupBackups implements Backups {
     private volatile boolean isStopped;
     /** The group's cluster id; 0 until it is known. A stopped engine may report none while entries are still queued. */
     private long cluster;
+
+    /** The archive in a store that is known to have this replica's marker. */
+    private @Nullable GroupArchive marked;
 
     private int retryPeriods = 1;
     private int periodsSinceAttempt;
@@ -126,6 +131,29 @@ final class GroupBackups implements Backups {
     long checkedCluster() {
         LogArchiver log = archiver;
         return log != null && log.continuesArchive() ? cluster : 0;
+    }
+
+    /** Returns how soon {@link #archive} should be called for a store. */
+    UploadSchedule.Need need() {
+        LogArchiver log = archiver;
+        boolean isChecked = log != null && log.equals(checkedArchiver);
+        if (isStopped
+                || queue.isFilling()
+                || (!isChecked && System.nanoTime() - startedAt < UploadSchedule.PERIOD_NANOS)) {
+            return UploadSchedule.Need.NOW;
+        }
+        return isChecked && lagNanos() == 0 ? UploadSchedule.Need.NONE : UploadSchedule.Need.NEXT_PERIOD;
+    }
+
+    /** Keeps the quorum's confirmation recent between calls of {@link #archive}. */
+    void confirm() {
+        try {
+            if (!isStopped) {
+                confirmer.poll(admin.status());
+            }
+        } catch (RuntimeException | OutOfMemoryError e) {
+            archiveFailure = report("the log can't be archived", e, archiveFailure);
+        }
     }
 
     /** Archives the queued entries, and notes the progress. */
@@ -203,8 +231,9 @@ final class GroupBackups implements Backups {
                             last.index(),
                             confirmed.index() <= last.index() ? confirmed : ArchiveProgress.Confirmation.NONE));
         }
-        if (group != null && replica != null && status.appliedIndex() > 0) {
+        if (group != null && replica != null && status.appliedIndex() > 0 && !group.equals(marked)) {
             group.addReplica(replica.number());
+            marked = node.usesStore() ? group : null;
         }
     }
 
@@ -220,9 +249,11 @@ final class GroupBackups implements Backups {
         }
         try {
             backups.onLogTime(log.lastStamp());
-            if (replica == null
-                    || backupFailure != null
-                    || periodsSinceAttempt >= REPLICA_LISTING_PERIODS
+            if (node.usesStore() && admin.status().leader().isEmpty()) {
+                return; // No backup is written without a leader, so a listing would be wasted.
+            }
+            if (backupFailure != null
+                    || periodsSinceAttempt >= listingPeriods()
                     || backups.mayBeDue(log.discontinuities())) {
                 periodsSinceAttempt = 0;
                 backups.writeIfDue(log.discontinuities(), log.last().index());
@@ -233,6 +264,13 @@ final class GroupBackups implements Backups {
             backupFailure = report("no backup can be written", e, backupFailure);
             retryPeriods = Math.min(2 * retryPeriods, MAX_RETRY_PERIODS);
         }
+    }
+
+    private long listingPeriods() {
+        if (node.usesStore()) {
+            return node.options().backupInterval().toSeconds() / STORE_LISTINGS_PER_INTERVAL;
+        }
+        return replica == null ? 1 : REPLICA_LISTING_PERIODS;
     }
 
     private String prefix() {
@@ -261,7 +299,7 @@ final class GroupBackups implements Backups {
     public Health.Check check() {
         String failure = archiveFailure;
         failure = failure == null ? backupFailure : failure;
-        if (failure == null && lagNanos() > MAX_LAG_NANOS) {
+        if (failure == null && lagNanos() > MAX_LAG_NANOS + (node.usesStore() ? 2 * UploadSchedule.PERIOD_NANOS : 0)) {
             failure =
                     node.root() + " has not accepted the log for " + TimeUnit.NANOSECONDS.toSeconds(lagNanos()) + " s";
         }

@@ -42,7 +42,7 @@ record History(Path root, long cluster, long number) {
 
     /** Lists the folders of all histories of all clusters. */
     static List<Path> folders(Path root) throws IOException {
-        return Files.notExists(root)
+        return !ArchiveFiles.isInStore(root) && Files.notExists(root)
                 ? List.of()
                 : ArchiveFolder.sortedFiles(root).stream()
                         .filter(child -> FOLDER.matcher(String.valueOf(child.getFileName()))

@@ -3,7 +3,6 @@ package dev.huck.raft.core.backup;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
-import dev.huck.raft.core.model.entry.OutcomeRecord;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
 import java.io.IOException;
@@ -26,7 +25,6 @@ final class LogArchiver {
     private static final Duration MAX_SEGMENT_AGE = Duration.ofHours(1);
 
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
-    private static final long MAX_SEGMENT_BYTES = 64L << 20;
 
     private final Path folder;
     private final long cluster;
@@ -59,7 +57,7 @@ final class LogArchiver {
     private boolean mayHaveTail;
 
     private boolean hasWritten;
-    private @Nullable ArchiveSegment segment;
+    private @Nullable SegmentWriter segment;
     private long segmentBytes;
     private long segmentCreatedAt;
 
@@ -163,17 +161,17 @@ final class LogArchiver {
         hasUnwritten = false;
         history.comparedUpTo(appliedIndex);
         continuesArchive = history.isPassed();
-        ArchiveSegment current = segment;
-        List<OutcomeRecord> outcomes = current == null ? List.of() : queue.drainOutcomes();
-        if (current != null && !outcomes.isEmpty()) {
-            ArchivedOutcomes.append(current, outcomes);
+        if (segment != null) {
+            segment.appendOutcomes(queue);
         }
     }
 
     /** Detects a virtual machine that was rolled back together with its memory, and so has not started again. */
     private boolean hasSegmentGrown() throws IOException {
         try {
-            return segment != null && !mayHaveTail && Files.size(segment.file()) > segmentBytes;
+            return segment != null
+                    && !mayHaveTail
+                    && Files.size(segment.segment().file()) > segmentBytes;
         } catch (NoSuchFileException e) {
             return false;
         }
@@ -212,9 +210,13 @@ final class LogArchiver {
             while (count < unwritten.size() && unwritten.get(count).index() == first + count) {
                 count++;
             }
+            boolean isRepeated = mayHaveTail;
             mayHaveTail = true;
             append(unwritten.subList(0, count));
             mayHaveTail = false;
+            if (isRepeated && ArchiveFiles.isInStore(folder)) {
+                segment = null; // The failed write may yet arrive, and would undo a longer one.
+            }
             if (first != next && hasWritten) {
                 LOG.warn(
                         "this node has not archived the entries {} to {}: it has received a snapshot instead, or the"
@@ -234,10 +236,10 @@ final class LogArchiver {
 
     private void append(List<LogEntry> consecutive) throws IOException {
         long first = consecutive.get(0).index();
-        ArchiveSegment current = segment;
+        SegmentWriter current = segment;
         if (current != null
                 && first == next
-                && segmentBytes < MAX_SEGMENT_BYTES
+                && !current.isFull(segmentBytes)
                 && System.nanoTime() - segmentCreatedAt < maxSegmentNanos) {
             try {
                 segmentBytes = current.append(segmentBytes, consecutive);
@@ -247,7 +249,7 @@ final class LogArchiver {
             }
         }
         segment = null;
-        current = ArchiveFolder.segment(folder, cluster, first, writer);
+        current = SegmentWriter.of(ArchiveFolder.segment(folder, cluster, first, writer));
         segmentCreatedAt = System.nanoTime();
         segmentBytes = current.append(0, consecutive);
         segment = current;

@@ -3,8 +3,6 @@ package dev.huck.raft.core.backup;
 import dev.huck.raft.core.model.entry.Checksums;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -119,14 +117,7 @@ final class ProgressFile {
             out.putLong(each.cluster()).putLong(each.term()).putLong(each.lastIndex());
             out.putLong(each.confirmed().index()).putLong(each.confirmed().nanos());
         }
-        boolean isNew = Files.notExists(fileOf(copy));
-        try (FileChannel channel = ArchiveFiles.create(fileOf(copy))) {
-            Channels.newOutputStream(channel).write(Checksums.putTrailer(out.array()));
-            channel.force(false);
-        }
-        if (isNew) {
-            ArchiveFiles.syncParent(fileOf(copy));
-        }
+        ArchiveFiles.write(fileOf(copy), Checksums.putTrailer(out.array()));
         copy ^= 1;
         hasChanged = false;
     }

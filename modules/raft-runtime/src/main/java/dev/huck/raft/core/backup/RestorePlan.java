@@ -155,7 +155,10 @@ final class RestorePlan {
         return end.loss() != null
                 || (end.isRecorded()
                         && !end.reachesPoint()
-                        && end.completeUntil() < target - ConfirmedTime.MAX_LAG_NANOS);
+                        && end.completeUntil()
+                                < target
+                                        - ConfirmedTime.MAX_LAG_NANOS
+                                        - end.confirmed().delay());
     }
 
     private String describe(ArchiveEnd end) {
@@ -280,6 +283,15 @@ final class RestorePlan {
     List<String> warnings() {
         List<String> all = new ArrayList<>(warnings);
         doubts().forEach((group, doubt) -> all.add("the group '" + group + "' " + ArchiveEnd.describeDoubt(doubt)));
+        ends.forEach((group, end) -> {
+            if (end.isRecorded()
+                    && !end.reachesPoint()
+                    && !isIncomplete(end)
+                    && end.completeUntil() < target - ConfirmedTime.MAX_LAG_NANOS - UploadSchedule.PERIOD_NANOS) {
+                all.add("the group '" + group + "' was idle when its nodes last recorded their progress, at "
+                        + end.time() + "; if it had later writes, they have not reached the store");
+            }
+        });
         List<String> unknown = ends.entrySet().stream()
                 .filter(end -> !end.getValue().isRecorded() && !end.getValue().reachesPoint())
                 .map(Map.Entry::getKey)

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -39,6 +40,7 @@ public final class ScheduledBackups implements Backups {
     private static final long MAX_QUEUE_BYTES = 64L << 20;
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MAX_CLEANUP_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long MAX_STORE_CLEANUP_INTERVAL_NANOS = TimeUnit.HOURS.toNanos(6);
     private static final long STOP_TIMEOUT_MILLIS = 2_000;
 
     private final Path root;
@@ -164,6 +166,10 @@ public final class ScheduledBackups implements Backups {
         return root;
     }
 
+    boolean usesStore() {
+        return ArchiveFiles.isInStore(root);
+    }
+
     Options options() {
         return options;
     }
@@ -196,7 +202,7 @@ public final class ScheduledBackups implements Backups {
 
     /** A folder that vanishes after the start is not created again, because its volume may have been unmounted. */
     void requireRoot() throws NoSuchFileException {
-        if (home.hasFolder() && !Files.isDirectory(root)) {
+        if (!usesStore() && home.hasFolder() && !Files.isDirectory(root)) {
             throw new NoSuchFileException(root.toString());
         }
     }
@@ -216,9 +222,15 @@ public final class ScheduledBackups implements Backups {
         history = current;
         long recordedAt = System.nanoTime() - PERIOD_NANOS;
         long prunedAt = System.nanoTime();
+        UploadSchedule uploads = new UploadSchedule(System.nanoTime());
         boolean isLastRound = false;
         while (!isLastRound) {
             isLastRound = home.isStopped();
+            if (usesStore() && !isLastRound && !beginsRound(uploads)) {
+                groups.forEach(GroupBackups::confirm);
+                LockSupport.parkNanos(PERIOD_NANOS);
+                continue;
+            }
             for (GroupBackups group : List.copyOf(groups)) {
                 boolean hasEnded = group.isStopped() && !group.equals(home);
                 group.archive(current);
@@ -229,7 +241,7 @@ public final class ScheduledBackups implements Backups {
             }
             long now = System.nanoTime();
             if (current.isKnown() && (isLastRound || now - recordedAt >= PERIOD_NANOS / 2)) {
-                boolean prunes = now - prunedAt >= MAX_CLEANUP_INTERVAL_NANOS;
+                boolean prunes = now - prunedAt >= maxCleanupInterval();
                 recordProgress(current.progress(), cluster, prunes);
                 recordedAt = now;
                 prunedAt = prunes ? now : prunedAt;
@@ -238,6 +250,17 @@ public final class ScheduledBackups implements Backups {
                 LockSupport.parkNanos(PERIOD_NANOS);
             }
         }
+    }
+
+    private boolean beginsRound(UploadSchedule uploads) {
+        return uploads.beginsRound(
+                System.nanoTime(),
+                Collections.max(groups.stream().map(GroupBackups::need).toList()),
+                progressFailure != null || groups.stream().anyMatch(GroupBackups::isFailing));
+    }
+
+    private long maxCleanupInterval() {
+        return usesStore() ? MAX_STORE_CLEANUP_INTERVAL_NANOS : MAX_CLEANUP_INTERVAL_NANOS;
     }
 
     private void recordProgress(ProgressFile progress, long cluster, boolean prunes) {
@@ -258,7 +281,7 @@ public final class ScheduledBackups implements Backups {
 
     private void writeBackups() {
         long cleanupInterval =
-                Math.min(MAX_CLEANUP_INTERVAL_NANOS, options.backupInterval().toNanos());
+                Math.min(maxCleanupInterval(), options.backupInterval().toNanos());
         long cleanedAt = System.nanoTime();
         boolean hasCleaned = false;
         while (!home.isStopped()) {

@@ -7,6 +7,7 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.RestorePoint;
 import dev.huck.raft.api.internal.GroupNames;
+import dev.huck.raft.api.spi.BackupStore;
 import dev.huck.raft.core.backup.GroupBackupFinder;
 import dev.huck.raft.core.group.placement.DirectoryClient;
 import dev.huck.raft.core.model.group.DirectoryCommands;
@@ -107,7 +108,7 @@ final class GroupRestoreAdmin {
                 // Only the directory of groups vouches for an archive. The founder's check would come after the shard
                 // is replaced.
                 if (found.group() == null
-                        || !Files.isDirectory(Path.of(found.source().path()))) {
+                        || !Files.isDirectory(BackupStore.path(found.source().path()))) {
                     folders.verifyShard(name, shards, found.source());
                 }
             }

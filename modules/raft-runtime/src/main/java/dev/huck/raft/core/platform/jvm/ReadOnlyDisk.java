@@ -1,8 +1,10 @@
 package dev.huck.raft.core.platform.jvm;
 
+import dev.huck.raft.api.internal.StorePath;
 import dev.huck.raft.core.platform.env.Disk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
@@ -27,6 +29,9 @@ public final class ReadOnlyDisk implements Disk {
 
     /** Opens a file at any path for reading. */
     public static Disk.File openFile(Path path) throws IOException {
+        if (path instanceof StorePath) {
+            return ContentFile.of(Files.newByteChannel(path));
+        }
         return new FileSystemDisk.ChannelFile(path, FileChannel.open(path, StandardOpenOption.READ), () -> false);
     }
 

@@ -12,6 +12,7 @@ import dev.huck.raft.api.GroupRestore;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.RestorePoint;
+import dev.huck.raft.api.spi.BackupStore;
 import dev.huck.raft.core.server.connection.GroupChannel;
 import dev.huck.raft.core.server.connection.GroupResolver;
 import java.nio.file.Path;
@@ -188,7 +189,7 @@ final class GroupCommands {
             for (int at = 3; at < command.count(); at++) {
                 boolean hasValue = at + 1 < command.count();
                 if (command.is(at, "from") && hasValue) {
-                    backup = Path.of(command.string(++at));
+                    backup = BackupStore.path(command.string(++at));
                 } else if (command.is(at, "before") && hasValue) {
                     point = RestorePoint.parse(command.string(++at));
                 } else if (command.is(at, "empty")) {
