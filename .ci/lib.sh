@@ -73,13 +73,14 @@ conda() {
   command -v micromamba >/dev/null && micromamba create -q -y -p "$folder" -c conda-forge "$1" >"$scratch" 2>&1
 }
 
-# conda_program NAME[=VERSION]: installs a package of conda-forge, and puts its program NAME first on the path. The package's own
-# folder stays off the path, because it also has other programs, such as an openssl.
+# conda_program NAME[=VERSION] [PROGRAM…]: installs a package of conda-forge, and puts its programs, by default NAME, first on the
+# path. The package's own folder stays off the path, because it also has other programs, such as an openssl.
 conda_program() {
-  local name=${1%=*}
-  if conda "$1" && [[ -x $tools/$name/bin/$name ]]; then
+  local name=${1%=*} program
+  (($# > 1)) || set -- "$1" "$name"
+  if conda "$1" && [[ -x $tools/$name/bin/$2 ]]; then
     mkdir -p "$tools/bin"
-    ln -sf "$tools/$name/bin/$name" "$tools/bin/"
+    for program in "${@:2}"; do ln -sf "$tools/$name/bin/$program" "$tools/bin/"; done
     PATH=$tools/bin:$PATH
   else
     skipped "installing $1: micromamba could not install it"
@@ -138,8 +139,17 @@ install_common() {
   debian redis-tools redis-server python3-redis curl strace
   # The clone is compared with this version.
   conda_program redis-server=8.8
+  conda_program kubernetes-helm helm
   install_promtool
   install_node_clients example-clone
+}
+
+install_kubernetes() {
+  debian iproute2 jq openssl
+  conda_program etcd
+  conda_program minio-server minio
+  conda_program kubernetes-client=1.34 kubectl
+  conda_program kubernetes-server=1.34 kube-apiserver kube-controller-manager kube-scheduler
 }
 
 install_linters() {

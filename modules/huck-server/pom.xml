@@ -65,7 +65,7 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The tests parse the Compose file and the Kubernetes manifest. -->
+    <!-- The tests parse the Compose file and the rendered Helm chart. -->
     <dependency>
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>

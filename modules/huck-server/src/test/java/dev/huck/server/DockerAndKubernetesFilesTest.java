@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,10 +23,12 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.yaml.snakeyaml.Yaml;
 
 /**
- * Checks that the Dockerfile, the Compose file and the Kubernetes manifest are well-formed, and that a node accepts
+ * Checks that the Dockerfile, the Compose file and the Helm chart are well-formed, and that a node accepts
  * their settings.
  */
 @Tag("ci")
@@ -107,34 +110,6 @@ class DockerAndKubernetesFilesTest {
                 .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
     }
 
-    private static Map<String, Object> statefulSetSpec() throws IOException {
-        String yaml = Files.readString(PROJECT.resolve("deploy/kubernetes/huck.yaml"));
-        Map<String, Object> set = StreamSupport.stream(new Yaml().loadAll(yaml).spliterator(), false)
-                .map(DockerAndKubernetesFilesTest::map)
-                .filter(each -> each.get("kind").equals("StatefulSet"))
-                .findFirst()
-                .orElseThrow();
-        return map(set.get("spec"));
-    }
-
-    private static Map<String, Object> container(Map<String, Object> spec) {
-        Map<String, Object> pod = map(map(spec.get("template")).get("spec"));
-        return map(list(pod.get("containers")).get(0));
-    }
-
-    @Test
-    void kubernetesPodsReserveTheirMemoryAndHaveTimeToLoadTheirData() throws IOException {
-        Map<String, Object> container = container(statefulSetSpec());
-        Map<String, Object> requests = map(map(container.get("resources")).get("requests"));
-        assertTrue(requests.containsKey("cpu") && requests.containsKey("memory"), requests.toString());
-        assertEquals(
-                Map.of("memory", requests.get("memory")),
-                map(container.get("resources")).get("limits"));
-        Map<String, Object> startup = map(container.get("startupProbe"));
-        assertEquals(map(container.get("livenessProbe")).get("httpGet"), startup.get("httpGet"));
-        assertEquals(30 * 60, (int) startup.get("periodSeconds") * (int) startup.get("failureThreshold"));
-    }
-
     /** Grafana's shortest rate window is four times its default scrape interval of 15 seconds. */
     @Test
     void prometheusScrapesAsOftenAsGrafanaAssumes() throws IOException {
@@ -143,66 +118,124 @@ class DockerAndKubernetesFilesTest {
         assertEquals("15s", map(list(config.get("scrape_configs")).get(0)).get("scrape_interval"));
     }
 
-    @Test
-    void kubernetesPodsExpectAsManyNodesAsThereAreReplicas() throws IOException {
-        Map<String, Object> spec = statefulSetSpec();
-        Map<String, Object> container = container(spec);
-        Map<String, String> environment = new TreeMap<>();
-        for (Object each : list(container.get("env"))) {
-            Map<String, Object> variable = map(each);
-            String value = String.valueOf(variable.getOrDefault("value", "huck-0"));
-            environment.put(
-                    String.valueOf(variable.get("name")),
-                    value.replace("$(HUCK_ID)", environment.getOrDefault("HUCK_ID", "")));
+    private static String helmTemplate(String values, int exitCode) throws IOException {
+        assumeTrue(isOnPath("helm"), "no helm on the PATH");
+        Process helm = new ProcessBuilder(
+                        "helm",
+                        "template",
+                        "db",
+                        "deploy/helm/huck",
+                        "--namespace=shop",
+                        "--kube-version=1.34.0",
+                        "--set=" + values)
+                .directory(PROJECT.toFile())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(helm.getInputStream().readAllBytes(), UTF_8);
+        assertEquals(exitCode, helm.onExit().join().exitValue(), output);
+        return output;
+    }
+
+    private static Object rendered(String kind, String values) throws IOException {
+        return StreamSupport.stream(new Yaml().loadAll(helmTemplate(values, 0)).spliterator(), false)
+                .filter(each -> each != null && at(each, "kind").equals(kind))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Follows a path of keys and list indexes that are separated by dots. */
+    private static Object at(Object root, String path) {
+        Object value = root;
+        for (String step : path.split("\\.", -1)) {
+            value = Objects.requireNonNull(
+                    value instanceof List<?> items
+                            ? items.get(Integer.parseInt(step))
+                            : map(value).get(step),
+                    path);
         }
-        String settings = settings(container.get("args"), environment);
-        assertTrue(settings.contains("\nexpect " + spec.get("replicas") + " "), settings);
-        assertTrue(settings.contains("\nadvertise huck-0.huck:7481 "), settings);
+        return value;
+    }
+
+    private static Object container(String values) throws IOException {
+        return at(rendered("StatefulSet", values), "spec.template.spec.containers.0");
     }
 
     @Test
-    void backupPatchSendsBackupsToTheSharedVolume() throws IOException {
-        Map<String, Object> patch = map(kubernetesFile("backup-patch.yaml").get("spec"));
-        Map<String, Object> container = container(patch);
-        assertEquals(container(statefulSetSpec()).get("name"), container.get("name"));
-        Map<String, Object> mount = map(list(container.get("volumeMounts")).get(0));
-        Map<String, Object> variable = map(list(container.get("env")).get(0));
-        String settings = settings(
-                List.of("--insecure"),
-                Map.of(String.valueOf(variable.get("name")), String.valueOf(variable.get("value"))));
-        assertTrue(settings.contains("\nbackup-dir " + mount.get("mountPath") + " "), settings);
+    void chartAndImageHaveTheVersionOfTheProject() throws IOException {
+        Matcher version = Pattern.compile("\n  <version>(.*)</version>")
+                .matcher(Files.readString(PROJECT.resolve("modules/huck-bom/pom.xml")));
+        assertTrue(version.find());
+        Object chart = new Yaml().load(Files.readString(PROJECT.resolve("deploy/helm/huck/Chart.yaml")));
+        assertEquals(version.group(1), at(chart, "version"));
+        assertEquals("huck:" + version.group(1), at(container("nodes=3"), "image"));
+    }
 
-        Map<String, Object> claim = kubernetesFile("backup-claim.yaml");
-        assertEquals(List.of("ReadWriteMany"), map(claim.get("spec")).get("accessModes"));
-        Map<String, Object> pod = map(map(patch.get("template")).get("spec"));
-        Map<String, Object> volume = map(list(pod.get("volumes")).get(0));
-        assertEquals(mount.get("name"), volume.get("name"));
+    @Test
+    void nodeAcceptsTheSettingsOfTheChart() throws IOException {
+        Object container = container(
+                "nodes=6,shards=12,backups.url=s3://bucket/new,backups.secret=aws,restore.from=s3://bucket/old,env.HUCK_MAX_SESSIONS=2000000");
+        Map<String, String> environment = new TreeMap<>(Map.of("HUCK_EXPECT", "3"));
+        for (Object variable : list(at(container, "env"))) {
+            String name = (String) at(variable, "name");
+            environment.put(name, ((String) map(variable).getOrDefault("value", name)).replace("$(HUCK_ID)", "db-0"));
+        }
+        String settings = settings(List.of(), environment);
+        for (String line : List.of(
+                "advertise db-0.db.shop.svc:7481",
+                "cluster-port 8100-8111",
+                "backup-dir s3://bucket/new",
+                "restore s3://bucket/old",
+                "restore-nodes 6",
+                "max-sessions 2000000")) {
+            assertTrue(settings.contains("\n" + line + " "), line + " is not in " + settings);
+        }
+        assertEquals("aws", at(container, "envFrom.0.secretRef.name"));
+    }
+
+    @Test
+    void neitherKubernetesNorScalingRestartsThePods() throws IOException {
+        Object set = rendered("StatefulSet", "nodes=3");
+        assertEquals("OnDelete", at(set, "spec.updateStrategy.type"));
+        assertEquals(at(set, "spec.template"), at(rendered("StatefulSet", "nodes=30"), "spec.template"));
+    }
+
+    @Test
+    void podsReserveTheirMemoryAndHaveTimeToLoadTheirData() throws IOException {
+        Object container = container("resources.memory=8Gi");
+        assertEquals("8Gi", at(container, "resources.requests.memory"));
+        assertEquals(Map.of("memory", "8Gi"), at(container, "resources.limits"));
         assertEquals(
-                map(claim.get("metadata")).get("name"),
-                map(volume.get("persistentVolumeClaim")).get("claimName"));
+                30 * 60,
+                (int) at(container, "startupProbe.periodSeconds")
+                        * (int) at(container, "startupProbe.failureThreshold"));
     }
 
-    private static Map<String, Object> kubernetesFile(String name) throws IOException {
-        return map(new Yaml().load(Files.readString(PROJECT.resolve("deploy/kubernetes/" + name))));
-    }
-
-    /** A node verifies the name by which it reaches another node, and a new pod reaches the others by {@code --join}. */
     @Test
-    void certificateOfTheManualNamesTheJoinHostAndEveryPod() throws IOException {
-        String manifest = Files.readString(PROJECT.resolve("deploy/kubernetes/huck.yaml"));
-        List<String> needed = new ArrayList<>(List.of("DNS:" + firstGroup("--join, \"(.*?):", manifest)));
-        String domain = firstGroup("\\$\\(HUCK_ID\\)(.*?):", manifest);
-        for (int pod = 0; pod < Integer.parseInt(firstGroup("replicas: (\\d+)", manifest)); pod++) {
-            needed.add("DNS:huck-" + pod + domain);
-        }
-        String manual = Files.readString(PROJECT.resolve("deploy/kubernetes/README.md"));
-        needed.removeAll(List.of(firstGroup("subjectAltName=(.*?)\"", manual).split(",")));
-        assertEquals(List.of(), needed);
+    void podMonitorUsesTlsAndThePassword() throws IOException {
+        Object endpoint =
+                at(rendered("PodMonitor", "prometheus.podMonitor=true,tls.secret=tls"), "spec.podMetricsEndpoints.0");
+        assertEquals("https", at(endpoint, "scheme"));
+        assertEquals("db-0.db.shop.svc", at(endpoint, "tlsConfig.serverName"));
+        assertEquals(Map.of("name", "db", "key", "auth"), at(endpoint, "basicAuth.password"));
     }
 
-    private static String firstGroup(String pattern, String text) {
-        Matcher matcher = Pattern.compile(pattern).matcher(text);
-        assertTrue(matcher.find(), pattern);
-        return matcher.group(1);
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            nodes=2                                 | nodes
+            replicas=5                              | replicas
+            backups.url=bucket                      | s3://
+            program=coordinator,shards=3            | only the clone has shards
+            image.tag=latest                        | must name a version
+            backups.claim=a,backups.url=s3://bucket | either backups.claim or backups.url
+            restore.from=/backups                   | needs backups.claim
+            restore.before=5120:3                   | needs restore.from
+            env.HUCK_DIR=/tmp                       | the chart sets HUCK_DIR itself
+            """)
+    void chartRefusesBadValues(String values, String reason) throws IOException {
+        String error = helmTemplate(values, 1);
+        assertTrue(error.contains(reason), error);
     }
 }

@@ -1,4 +1,4 @@
-# Three nodes of the coordination service; README.md explains this file.
+# The manifest of the releases before the Helm chart. HelmChartIT moves its cluster to the chart.
 #
 # Gives each pod a DNS name. The pods have to find each other before they are ready.
 apiVersion: v1

@@ -1,0 +1,6 @@
+apiVersion: v2
+name: huck
+description: A cluster of Huck's Redis clone or coordinator
+version: 0.1.0-SNAPSHOT
+appVersion: 0.1.0-SNAPSHOT
+kubeVersion: ">=1.30.0-0"

@@ -1,0 +1,85 @@
+{{- define "huck.domain" -}}
+{{ .Release.Name }}.{{ .Release.Namespace }}.svc
+{{- end }}
+
+{{- define "huck.passwords" -}}
+{{ .Values.passwords.secret | default .Release.Name }}
+{{- end }}
+
+{{/* The settings that the pods of the nodes and of the job share. */}}
+{{- define "huck.pod" -}}
+# Otherwise a service named huck-… would set variables that a node takes for its options.
+enableServiceLinks: false
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 7481
+  fsGroup: 7481
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ quote . }}
+  {{- end }}
+{{- end }}
+{{- with .Values.nodeSelector }}
+nodeSelector: {{ toJson . }}
+{{- end }}
+{{- with .Values.tolerations }}
+tolerations: {{ toJson . }}
+{{- end }}
+{{- end }}
+
+{{- define "huck.container" -}}
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+imagePullPolicy: IfNotPresent
+terminationMessagePolicy: FallbackToLogsOnError
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+{{- end }}
+
+{{/* The variables that follow from the values. Except for a restore, none depends on nodes, so scaling restarts no pod. */}}
+{{- define "huck.env" -}}
+{{- $name := .Release.Name }}
+{{- $domain := include "huck.domain" . }}
+{{- $clients := printf "%s-clients.%s" $name .Release.Namespace }}
+{{- $names := list $clients (print $clients ".svc") (print $clients ".svc.cluster.local") }}
+- {name: HUCK_ID, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+- {name: HUCK_ZONE, valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}}
+- {name: HUCK_DIR, value: /data}
+- {name: HUCK_ADDR, value: "0.0.0.0:7481"}
+- {name: HUCK_ADVERTISE, value: "$(HUCK_ID).{{ $domain }}:7481"}
+- {name: HUCK_JOIN, value: "{{ $name }}-0.{{ $domain }},{{ $name }}-1.{{ $domain }},{{ $name }}-2.{{ $domain }}"}
+- {name: HUCK_READMIT, value: "true"}
+- {name: HUCK_HTTP_NAMES, value: {{ concat $names .Values.httpNames | join "," | quote }}}
+{{- $secret := include "huck.passwords" . | quote }}
+- {name: HUCK_AUTH, valueFrom: {secretKeyRef: {name: {{ $secret }}, key: auth}}}
+- {name: HUCK_PEER_SECRET, valueFrom: {secretKeyRef: {name: {{ $secret }}, key: peers}}}
+- {name: HUCK_PEER_SECRET_BEFORE, valueFrom: {secretKeyRef: {name: {{ $secret }}, key: peers-before, optional: true}}}
+{{- if not (hasKey .Values.env "HUCK_STANDALONE") }}
+- {name: HUCK_STANDALONE, value: "true"}
+{{- end }}
+{{- with .Values.shards }}
+- {name: HUCK_SHARDS, value: "{{ . }}"}
+- {name: HUCK_CLUSTER_PORT, value: "{{ $.Values.firstClusterPort }}-{{ add $.Values.firstClusterPort . -1 }}"}
+{{- end }}
+{{- if .Values.tls.secret }}
+- {name: HUCK_TLS_CERT, value: /tls/tls.crt}
+- {name: HUCK_TLS_KEY, value: /tls/tls.key}
+- {name: HUCK_TLS_CA, value: /tls/ca.crt}
+{{- end }}
+{{- if or .Values.backups.claim .Values.backups.url }}
+- {name: HUCK_BACKUP_DIR, value: {{ .Values.backups.url | default "/backups" | quote }}}
+- {name: HUCK_BACKUP_INTERVAL, value: {{ quote .Values.backups.interval }}}
+- {name: HUCK_BACKUP_RETENTION, value: {{ quote .Values.backups.retention }}}
+{{- end }}
+{{- with .Values.restore.from }}
+- {name: HUCK_RESTORE, value: {{ quote . }}}
+- {name: HUCK_RESTORE_NODES, value: "{{ $.Values.nodes }}"}
+{{- end }}
+{{- with .Values.restore.before }}
+- {name: HUCK_RESTORE_BEFORE, value: {{ quote . }}}
+{{- end }}
+{{- end }}

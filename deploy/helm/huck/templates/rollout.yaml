@@ -1,0 +1,59 @@
+{{- $name := printf "%s-rollout" .Release.Name }}
+apiVersion: v1
+kind: ServiceAccount
+metadata: {name: {{ $name }}}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {name: {{ $name }}}
+rules:
+  - {apiGroups: [apps], resources: [statefulsets], resourceNames: [{{ .Release.Name }}], verbs: [get, list]}
+  - {apiGroups: [apps], resources: [statefulsets/scale], resourceNames: [{{ .Release.Name }}], verbs: [patch]}
+  - {apiGroups: [""], resources: [pods, persistentvolumeclaims], verbs: [list, delete]}
+  - {apiGroups: [""], resources: [pods/eviction], verbs: [create]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {name: {{ $name }}}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}}
+subjects: [{kind: ServiceAccount, name: {{ $name }}, namespace: {{ quote .Release.Namespace }}}]
+{{- range $step, $hooks := dict "resize" "pre-upgrade,pre-rollback" "update" "post-install,post-upgrade,post-rollback" }}
+---
+# Both jobs have the same name, so that a change ends a job that still waits from the previous change.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ $name }}
+  annotations:
+    helm.sh/hook: {{ $hooks }}
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+spec:
+  template:
+    spec:
+      {{- include "huck.pod" $ | nindent 6 }}
+      serviceAccountName: {{ $name }}
+      restartPolicy: Never
+      terminationGracePeriodSeconds: 1
+      containers:
+        - name: {{ $step }}
+          {{- include "huck.container" $ | nindent 10 }}
+          command: [/opt/huck/bin/huck-rollout, {{ $step }}, {{ $.Release.Name }}, "{{ $.Values.nodes }}"]
+          env:
+            - {name: REDISCLI_AUTH, valueFrom: {secretKeyRef: {name: {{ include "huck.passwords" $ | quote }}, key: auth}}}
+            {{- if $.Values.tls.secret }}
+            - {name: CA_FILE, value: /tls/ca.crt}
+            {{- end }}
+          resources:
+            requests: {cpu: 50m, memory: 64Mi}
+            limits: {memory: 128Mi}
+          volumeMounts:
+            - {name: tmp, mountPath: /tmp}
+            {{- if $.Values.tls.secret }}
+            - {name: tls, mountPath: /tls, readOnly: true}
+            {{- end }}
+      volumes:
+        - {name: tmp, emptyDir: {}}
+        {{- with $.Values.tls.secret }}
+        - {name: tls, secret: {secretName: {{ quote . }}, items: [{key: ca.crt, path: ca.crt}]}}
+        {{- end }}
+{{- end }}
