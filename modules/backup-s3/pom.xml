@@ -23,6 +23,7 @@
     <huck.javadoc.internal>true</huck.javadoc.internal>
     <!-- The AWS SDK has no module descriptor. -->
     <huck.lint>all,-requires-automatic,-requires-transitive-automatic</huck.lint>
+    <surefire.useModulePath>false</surefire.useModulePath>
   </properties>
 
   <dependencies>
@@ -64,4 +65,22 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- The tests use the JDK's HTTP server, which this module does not read. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <useModulePath>false</useModulePath>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

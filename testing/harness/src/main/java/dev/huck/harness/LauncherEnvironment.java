@@ -17,6 +17,7 @@ final class LauncherEnvironment {
         environment.keySet().removeIf(key -> key.startsWith("HUCK_"));
         environment.put("HUCK_BUILD", "never");
         environment.put("JAVA_HOME", System.getProperty("java.home"));
+        MinioServer.configure(environment);
         return builder;
     }
 }

@@ -2,7 +2,9 @@ package dev.huck.raft.api.internal;
 
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.spi.BackupStore;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.URI;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.AccessMode;
@@ -21,6 +23,7 @@ import java.nio.file.attribute.FileAttributeView;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.spi.FileSystemProvider;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Lets {@link java.nio.file.Files} list, read and delete {@link StorePath}s. Objects are written by {@link BackupStore#write}. */
+/** Lets {@link java.nio.file.Files} list, read, replace and delete {@link StorePath}s.  */
 final class StoreFileSystemProvider extends FileSystemProvider {
     private final String scheme;
 
@@ -43,6 +46,25 @@ final class StoreFileSystemProvider extends FileSystemProvider {
             throw new IOException(path + " can only be written whole");
         }
         return new StoreChannel((StorePath) path);
+    }
+
+    /** For small objects: the stream keeps its bytes in memory, and writes them when it is closed. */
+    @Override
+    public OutputStream newOutputStream(Path path, OpenOption... options) {
+        if (options.length > 0) {
+            throw new UnsupportedOperationException(path + " can only be written whole");
+        }
+        StorePath object = (StorePath) path;
+        return new ByteArrayOutputStream() {
+            @Override
+            public void close() throws IOException {
+                object.store()
+                        .write(
+                                object.key(),
+                                count,
+                                (at, length) -> Arrays.copyOfRange(buf, (int) at, (int) at + length));
+            }
+        };
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.harness.Await;
+import dev.huck.harness.BackupLocation;
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.Engine;
 import dev.huck.harness.Layout;
@@ -34,6 +35,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +50,13 @@ class PointInTimeRestoreIT {
 
     @TempDir
     Path folder;
+
+    private final BackupLocation location = new BackupLocation();
+
+    @AfterEach
+    void closeLocation() {
+        location.close();
+    }
 
     private ProgramResult huckLog(Object... arguments) throws Exception {
         List<String> command =
@@ -230,7 +239,7 @@ class PointInTimeRestoreIT {
     @ParameterizedTest
     @MethodSource(Layout.ON_BOTH_ENGINES)
     void newClusterHasTheDataFromJustBeforeFlushall(Layout layout, Engine engine) throws Exception {
-        Path backups = Files.createDirectory(folder.resolve("backups"));
+        Path backups = location.create(folder);
         Map<String, String> expected = makeMistake(
                 layout, layout.cluster(engine, folder.resolve("old"), "--backup-dir", backups.toString()), backups);
         String mistake = findMistake(layout, engine, backups);
@@ -312,7 +321,7 @@ class PointInTimeRestoreIT {
 
     @Test
     void replayReachesTheSameSnapshotAsTheCluster() throws Exception {
-        Path backups = Files.createDirectory(folder.resolve("backups"));
+        Path backups = location.create(folder);
         byte[] snapshot;
         String name;
         try (ClusterProcesses cluster =

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.harness.Await;
 import dev.huck.harness.BackgroundKeyWriter;
+import dev.huck.harness.BackupLocation;
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.Engine;
 import dev.huck.harness.Layout;
@@ -14,7 +15,6 @@ import dev.huck.harness.ProgramResult;
 import dev.huck.harness.RepositoryPaths;
 import dev.huck.harness.RespTestClient;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,13 @@ class ShardedRestoreIT {
 
     @TempDir
     Path folder;
+
+    private final BackupLocation location = new BackupLocation();
+
+    @AfterEach
+    void closeLocation() {
+        location.close();
+    }
 
     private ClusterProcesses cluster(Engine engine, String name) {
         ClusterProcesses cluster = engine.cluster(
@@ -129,7 +137,7 @@ class ShardedRestoreIT {
     @ParameterizedTest
     @EnumSource(Engine.class)
     void sixNodesRestoreMoreDataThanOneCanHoldFromJustBeforeFlushall(Engine engine) throws Exception {
-        Path backups = Files.createDirectory(folder.resolve("backups"));
+        Path backups = location.create(folder);
         Map<String, Integer> expected;
         try (ClusterProcesses cluster = cluster(engine, "old")) {
             grow(cluster, NODES, "--backup-dir", backups.toString());
@@ -192,7 +200,7 @@ class ShardedRestoreIT {
     @ParameterizedTest
     @EnumSource(Engine.class)
     void lostShardsAreRestoredOrEmptiedWhileTheOthersServe(Engine engine) throws Exception {
-        Path backups = Files.createDirectory(folder.resolve("backups"));
+        Path backups = location.create(folder);
         try (ClusterProcesses cluster = Layout.SHARDS.cluster(engine, folder)) {
             grow(cluster, 3, "--backup-dir", backups.toString());
             Layout.SHARDS.awaitGroups(cluster);

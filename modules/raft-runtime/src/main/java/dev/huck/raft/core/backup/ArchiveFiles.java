@@ -10,14 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Arrays;
 import java.util.Set;
 
 /** Creates the files and folders of an archive, accessible to their owner only where the file system supports that. */
 final class ArchiveFiles {
     private ArchiveFiles() {}
 
-    /** Whether a path is in a {@link BackupStore}, which can't append or rename, and may charge for each request. */
+    /** Whether a path is in a backup store, which can't append or rename, and may charge for each request. */
     static boolean isInStore(Path path) {
         return path instanceof StorePath;
     }
@@ -40,12 +39,8 @@ final class ArchiveFiles {
 
     /** Replaces the content of a small file durably. A reader may see a part of it. */
     static void write(Path file, byte[] bytes) throws IOException {
-        if (file instanceof StorePath object) {
-            object.store()
-                    .write(
-                            object.key(),
-                            bytes.length,
-                            (at, count) -> Arrays.copyOfRange(bytes, (int) at, (int) at + count));
+        if (isInStore(file)) {
+            Files.write(file, bytes);
             return;
         }
         boolean isNew = Files.notExists(file);

@@ -64,6 +64,9 @@ final class GroupBackups implements Backups {
     /** The archive in a store that is known to have this replica's marker. */
     private @Nullable GroupArchive marked;
 
+    /** The last queued entry that {@link #need} has seen. A round may archive an entry before that. */
+    private long noticedIndex;
+
     private int retryPeriods = 1;
     private int periodsSinceAttempt;
 
@@ -142,7 +145,11 @@ final class GroupBackups implements Backups {
                 || (!isChecked && System.nanoTime() - startedAt < UploadSchedule.PERIOD_NANOS)) {
             return UploadSchedule.Need.NOW;
         }
-        return isChecked && lagNanos() == 0 ? UploadSchedule.Need.NONE : UploadSchedule.Need.NEXT_PERIOD;
+        long previous = noticedIndex;
+        noticedIndex = queue.lastIndex();
+        return isChecked && lagNanos() == 0 && noticedIndex == previous
+                ? UploadSchedule.Need.NONE
+                : UploadSchedule.Need.NEXT_PERIOD;
     }
 
     /** Keeps the quorum's confirmation recent between calls of {@link #archive}. */

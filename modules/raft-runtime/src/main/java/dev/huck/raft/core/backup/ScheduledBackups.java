@@ -280,13 +280,15 @@ public final class ScheduledBackups implements Backups {
     }
 
     private void writeBackups() {
-        long cleanupInterval =
-                Math.min(maxCleanupInterval(), options.backupInterval().toNanos());
+
         long cleanedAt = System.nanoTime();
         boolean hasCleaned = false;
         while (!home.isStopped()) {
             groups.forEach(GroupBackups::writeBackupIfDue);
             CurrentHistory current = history;
+            long cleanupInterval = Math.min(
+                    hasCleanupFailed ? MAX_CLEANUP_INTERVAL_NANOS : maxCleanupInterval(),
+                    options.backupInterval().toNanos());
             if (current != null
                     && (!hasCleaned || System.nanoTime() - cleanedAt >= cleanupInterval)
                     && home.age().isPresent()

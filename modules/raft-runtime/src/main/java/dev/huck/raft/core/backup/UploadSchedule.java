@@ -7,8 +7,8 @@ final class UploadSchedule {
     static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
     /** How often a node without new entries records that its archives are still complete. */
     static final long IDLE_PERIOD_NANOS = TimeUnit.MINUTES.toNanos(5);
-    /** Rounds go on for this long after the last entry, so that the archive shows that its group has become idle. */
-    private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(15);
+    /** One round archives the last entry. The others show that its group has become idle, however long the first has taken. */
+    private static final int ROUNDS_AFTER_NEED = 3;
 
     /** What a group needs, by ascending urgency. */
     enum Need {
@@ -18,22 +18,24 @@ final class UploadSchedule {
     }
 
     private long roundAt;
-    private long neededAt;
+    private int remainingRounds = ROUNDS_AFTER_NEED;
 
     UploadSchedule(long now) {
         roundAt = now - PERIOD_NANOS;
-        neededAt = now;
     }
 
     /** Whether a round begins now. A store that fails is asked once in each period, whatever the need. */
     boolean beginsRound(long now, Need need, boolean isFailing) {
         if (need != Need.NONE || isFailing) {
-            neededAt = now;
+            remainingRounds = ROUNDS_AFTER_NEED;
         }
-        boolean isIdle = roundAt - neededAt >= LINGER_NANOS;
+        boolean isIdle = remainingRounds == 0;
         boolean isDue =
                 (need == Need.NOW && !isFailing) || now - roundAt >= (isIdle ? IDLE_PERIOD_NANOS : PERIOD_NANOS);
-        roundAt = isDue ? now : roundAt;
+        if (isDue) {
+            roundAt = now;
+            remainingRounds = Math.max(0, remainingRounds - 1);
+        }
         return isDue;
     }
 }
