@@ -97,7 +97,8 @@ final class StoreFileSystemProvider extends FileSystemProvider {
 
     @Override
     public void checkAccess(Path path, AccessMode... modes) throws IOException {
-        readAttributes(path, BasicFileAttributes.class);
+        // The copy of the path does not remember a listing, so the store is asked.
+        readAttributes(path.toAbsolutePath(), BasicFileAttributes.class);
     }
 
     @Override

@@ -12,6 +12,7 @@ import dev.huck.raft.api.Node;
 import dev.huck.raft.api.internal.DeadlockCheckedFuture;
 import dev.huck.raft.api.internal.GroupNames;
 import dev.huck.raft.api.internal.PathNames;
+import dev.huck.raft.api.internal.StorePath;
 import dev.huck.raft.core.group.routing.ChannelSubscription;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
@@ -51,8 +52,11 @@ record ClusterGroups(GroupHost host) implements Groups {
 
     @Override
     public CompletionStage<Void> restore(String name, GroupRestore restore) {
-        String refusal =
-                restore.backup().map(Path::toString).map(PathNames::refusal).orElse(null);
+        String refusal = restore.backup()
+                .filter(path -> !(path instanceof StorePath))
+                .map(Path::toString)
+                .map(PathNames::refusal)
+                .orElse(null);
         return refusal == null
                 ? change(admin -> admin.restore(name, restore))
                 : CompletableFuture.failedFuture(new HuckException.Rejected("ERR " + refusal));
