@@ -13,6 +13,7 @@ import dev.huck.harness.MinioServer;
 import dev.huck.harness.NodeProcess;
 import dev.huck.harness.ProgramResult;
 import dev.huck.harness.RespTestClient;
+import dev.huck.raft.api.ArchiveCoverage;
 import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.internal.StorePath;
 import dev.huck.raft.testkit.cluster.Ports;
@@ -87,13 +88,13 @@ class S3BackupIT {
 
     private void awaitArchived() throws Exception {
         Instant now = Instant.now();
-        Await.until("the archive is complete", () -> {
-            try (NodeDirectory archive = NodeDirectory.open(backups)) {
-                return archive.coverage()
-                        .filter(known -> known.completeUntil().isAfter(now))
-                        .isPresent();
-            }
-        });
+        Await.until("the archive is complete", () -> completeUntil().isAfter(now));
+    }
+
+    private Instant completeUntil() {
+        try (NodeDirectory archive = NodeDirectory.open(backups)) {
+            return archive.coverage().map(ArchiveCoverage::completeUntil).orElse(Instant.EPOCH);
+        }
     }
 
     /** Returns the flags of a JVM whose credentials may only list and read. */
@@ -162,10 +163,14 @@ class S3BackupIT {
                             "shard-1",
                             cluster.nodes().get(1).address()));
             assertEquals("OK", busy.askWithRetry("SET", "c", "idle"));
-            for (int second = 0; second < 90; second++) {
+            awaitArchived();
+            // The other nodes become idle only once the leaders are balanced.
+            Instant asked;
+            do {
+                asked = Instant.now();
                 busy.askWithRetry("SET", "b", "busy");
-                TimeUnit.SECONDS.sleep(1);
-            }
+                TimeUnit.SECONDS.sleep(5);
+            } while (completeUntil().isAfter(asked.minusSeconds(50)));
         }
         try (NodeProcess node = node("new", "--restore", backups)) {
             assertEquals(List.of("busy", "idle"), node.start().askWithRetry("MGET", "b", "c"));
