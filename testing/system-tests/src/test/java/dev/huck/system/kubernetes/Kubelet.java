@@ -36,8 +36,8 @@ final class Kubelet implements AutoCloseable {
         this.plane = plane;
         buildImage();
         // Without a version, the watch needs a feature that older releases of etcd lack.
-        Process watch =
-                plane.start(List.of("kubectl", "get", "--raw", "/api/v1/pods?watch=true&resourceVersion=0"), Redirect.PIPE);
+        Process watch = plane.start(
+                List.of("kubectl", "get", "--raw", "/api/v1/pods?watch=true&resourceVersion=0"), Redirect.PIPE);
         tasks.add(threads.submit(
                 () -> watch.inputReader(UTF_8).lines().map(ControlPlane::parse).forEach(this::onPodEvent)));
     }

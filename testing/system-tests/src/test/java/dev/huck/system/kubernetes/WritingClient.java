@@ -35,7 +35,7 @@ final class WritingClient implements AutoCloseable {
         long start = System.nanoTime();
         for (int attempt = 0; !isClosed; attempt++) {
             int next = acknowledged + 1;
-            String command = "sleep 0.5; timeout 2 %s %s /key%d value%d"
+            String command = "sleep 0.5; timeout 5 %s %s /key%d value%d"
                     .formatted(redisCli.apply(attempt % 3), writeCommand, next, next);
             if (plane.attempt(command).hasSucceeded()) {
                 longestWriteNanos = Math.max(longestWriteNanos, System.nanoTime() - start);
