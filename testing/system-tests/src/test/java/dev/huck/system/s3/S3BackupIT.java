@@ -27,7 +27,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -208,7 +210,8 @@ class S3BackupIT {
                 writer.awaitMore(100);
                 long start = System.nanoTime();
                 assertEquals(0, node.terminate());
-                assertTrue(System.nanoTime() - start < TimeUnit.SECONDS.toNanos(15));
+                assertTrue(System.nanoTime() - start < TimeUnit.SECONDS.toNanos(35));
+                assertTrue(node.stderr().contains("the last entries have not reached"), node.stderr());
                 node.start();
                 writer.awaitMore(100);
                 server.resume();
@@ -220,6 +223,23 @@ class S3BackupIT {
         try (NodeProcess node = node("new", "--restore", backups)) {
             assertTrue(
                     Set.copyOf((List<?>) node.start().askWithRetry("KEYS", "*")).containsAll(keys));
+        }
+    }
+
+    @Test
+    void stoppingNodeWaitsForASlowStore() throws Exception {
+        try (NodeProcess node = node("old", "--backup-dir", backups)) {
+            awaitCheck(node.start(), "[+] backups: the newest");
+            server.pause();
+            assertEquals("OK", node.askWithRetry("SET", "last", "1"));
+            FutureTask<Integer> exit = new FutureTask<>(node::terminate);
+            new Thread(exit).start();
+            assertThrows(TimeoutException.class, () -> exit.get(8, TimeUnit.SECONDS));
+            server.resume();
+            assertEquals(0, exit.get());
+        }
+        try (NodeProcess node = node("new", "--restore", backups)) {
+            assertEquals("1", node.start().askWithRetry("GET", "last"));
         }
     }
 

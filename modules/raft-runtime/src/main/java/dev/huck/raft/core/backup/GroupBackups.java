@@ -116,6 +116,16 @@ final class GroupBackups implements Backups {
         return isStopped;
     }
 
+    /** For a group that has stopped, whose health check can no longer report that. */
+    void warnIfNotUploaded() {
+        if (node.usesStore() && lagNanos() > 0) {
+            LOG.warn(
+                    "{}the last entries have not reached {}. A restore lacks them, unless another node uploads them",
+                    prefix(),
+                    node.root());
+        }
+    }
+
     /** Gives up the entries that are still queued, so that they no longer count towards the node's limit. */
     void discardQueue() {
         queue.clear();

@@ -43,6 +43,9 @@ public final class ScheduledBackups implements Backups {
     private static final long MAX_STORE_CLEANUP_INTERVAL_NANOS = TimeUnit.HOURS.toNanos(6);
     private static final long STOP_TIMEOUT_MILLIS = 2_000;
 
+    /** The last round has the writes of a whole period, and takes several requests for each group. */
+    private static final long STORE_STOP_TIMEOUT_MILLIS = 20_000;
+
     private final Path root;
     private final Options options;
     private final ClusterAdmin admin;
@@ -144,10 +147,11 @@ public final class ScheduledBackups implements Backups {
         home.stop();
         wakeWriter();
         try {
-            archiveThread.join(STOP_TIMEOUT_MILLIS);
+            archiveThread.join(usesStore() ? STORE_STOP_TIMEOUT_MILLIS : STOP_TIMEOUT_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        groups.forEach(GroupBackups::warnIfNotUploaded);
     }
 
     /** Reports the first group whose backups fail, or else the default group. */
@@ -235,6 +239,7 @@ public final class ScheduledBackups implements Backups {
                 boolean hasEnded = group.isStopped() && !group.equals(home);
                 group.archive(current);
                 if (hasEnded) {
+                    group.warnIfNotUploaded();
                     group.discardQueue();
                     groups.remove(group);
                 }
