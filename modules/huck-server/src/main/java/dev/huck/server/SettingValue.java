@@ -46,7 +46,6 @@ record SettingValue(String name, String value, SettingSource source, boolean sec
         return new UsageException(name + (secret ? "" : " '" + Texts.withoutUrlSecrets(value) + "'") + ": " + why);
     }
 
-    /** Parses the path of a file or a folder. */
     /** Like {@link #asPath}, but also accepts the URL of a backup store. */
     Path asBackupPath() {
         if (!StorePath.isUrl(value)) {
@@ -59,6 +58,7 @@ record SettingValue(String name, String value, SettingSource source, boolean sec
         }
     }
 
+    /** Parses the path of a file or a folder. */
     Path asPath() {
         String refusal = value.isBlank() ? "a path is needed" : PathNames.refusal(value);
         if (refusal != null) {

@@ -106,9 +106,9 @@ final class S3Store implements BackupStore {
     }
 
     @Override
-    public void write(String key, long size, Content content) throws IOException {
+    public boolean write(String key, long size, Content content) throws IOException {
         try {
-            new S3Upload(client(), bucket, key, size, content).run();
+            return new S3Upload(client(), bucket, key, size, content).run();
         } catch (RuntimeException e) {
             throw failed("written", key, e);
         }

@@ -7,7 +7,10 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.metrics.CoreMetric;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.metrics.MetricCollection;
+import software.amazon.awssdk.metrics.MetricPublisher;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.utils.Md5Utils;
@@ -24,12 +27,19 @@ record S3Upload(S3Client client, String bucket, String key, long size, BackupSto
         return Math.max(MIN_PART_BYTES, (size + MAX_PARTS - 1) / MAX_PARTS);
     }
 
-    void run() throws IOException {
+    /** Returns the result of {@link BackupStore#write}. */
+    boolean run() throws IOException {
         long partBytes = partBytes(size);
         if (size <= partBytes) {
             String md5 = Md5Utils.md5AsBase64(open(0, size));
-            client.putObject(put -> put.bucket(bucket).key(key).contentMD5(md5), body(0, size));
-            return;
+            RetryObserver retries = new RetryObserver();
+            client.putObject(
+                    put -> put.bucket(bucket)
+                            .key(key)
+                            .contentMD5(md5)
+                            .overrideConfiguration(request -> request.addMetricPublisher(retries)),
+                    body(0, size));
+            return retries.wasFirstAttempt;
         }
         String id = client.createMultipartUpload(create -> create.bucket(bucket).key(key))
                 .uploadId();
@@ -40,6 +50,7 @@ record S3Upload(S3Client client, String bucket, String key, long size, BackupSto
             }
             client.completeMultipartUpload(complete ->
                     complete.bucket(bucket).key(key).uploadId(id).multipartUpload(upload -> upload.parts(parts)));
+            return true; // An upload can be completed only once.
         } catch (IOException | RuntimeException e) {
             try {
                 client.abortMultipartUpload(
@@ -49,6 +60,19 @@ record S3Upload(S3Client client, String bucket, String key, long size, BackupSto
             }
             throw e;
         }
+    }
+
+    /** The SDK reveals the retries of a successful request in its metrics. */
+    private static final class RetryObserver implements MetricPublisher {
+        private boolean wasFirstAttempt;
+
+        @Override
+        public void publish(MetricCollection metrics) {
+            wasFirstAttempt = metrics.metricValues(CoreMetric.RETRY_COUNT).equals(List.of(0));
+        }
+
+        @Override
+        public void close() {}
     }
 
     private CompletedPart uploadPart(String id, int number, long from, long to) throws IOException {

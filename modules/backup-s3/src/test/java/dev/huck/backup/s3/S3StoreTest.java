@@ -1,6 +1,7 @@
 package dev.huck.backup.s3;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -67,8 +68,10 @@ class S3StoreTest {
     @Test
     void throttledUploadIsRepeatedWhole() throws IOException {
         replies.addAll(List.of("503<Error><Code>SlowDown</Code></Error>", "200"));
-        store.write("a", 300_000, (at, count) -> new byte[count]);
+        assertFalse(store.write("a", 300_000, (at, count) -> new byte[count]));
         assertEquals(Collections.nCopies(2, "PUT /bucket/a 300000"), requests);
+        replies.add("200");
+        assertTrue(store.write("b", 1, (at, count) -> new byte[count]));
     }
 
     @Test

@@ -66,8 +66,12 @@ public interface BackupStore {
      */
     Range read(String key, long offset, int length) throws IOException;
 
-    /** Creates or replaces an object atomically: no reader ever sees a part of it, even after a failure. */
-    void write(String key, long size, Content content) throws IOException;
+    /**
+     * Creates or replaces an object atomically: no reader ever sees a part of it, even after a failure.
+     *
+     * @return whether the object can safely be replaced; false after a retry, as the first attempt may yet arrive and undo that
+     */
+    boolean write(String key, long size, Content content) throws IOException;
 
     /** Deletes an object, if it exists. */
     void delete(String key) throws IOException;

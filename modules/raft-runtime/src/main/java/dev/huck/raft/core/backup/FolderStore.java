@@ -75,7 +75,7 @@ public final class FolderStore implements BackupStore, BackupStoreProvider {
     }
 
     @Override
-    public void write(String key, long size, Content content) throws IOException {
+    public boolean write(String key, long size, Content content) throws IOException {
         Path folder = Objects.requireNonNull(fileOf(key).getParent());
         ArchiveFiles.createFolders(folder);
         Path temporary = BackupRetention.temporaryFile(
@@ -83,6 +83,7 @@ public final class FolderStore implements BackupStore, BackupStoreProvider {
         try {
             copy(new ContentFile(size, content), temporary);
             rename(temporary, fileOf(key));
+            return true;
         } finally {
             Files.deleteIfExists(temporary);
         }

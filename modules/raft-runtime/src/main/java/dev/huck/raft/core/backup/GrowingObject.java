@@ -17,12 +17,18 @@ import org.jspecify.annotations.Nullable;
 final class GrowingObject {
     private static final int MAX_REWRITTEN_BYTES = 256 << 10;
 
-    private final StorePath path;
+    private final BackupStore store;
+    private final String key;
     /** The object's content; null once it is full. */
     private byte @Nullable [] written = new byte[0];
 
     GrowingObject(StorePath path) {
-        this.path = path;
+        this(path.store(), path.key());
+    }
+
+    GrowingObject(BackupStore store, String key) {
+        this.store = store;
+        this.key = key;
     }
 
     boolean isFull() {
@@ -47,10 +53,10 @@ final class GrowingObject {
             }
             return out.array();
         };
-        // A write that has timed out may yet arrive, and would undo a longer one. So a failure makes the object full.
+        // A failed attempt may yet arrive, and would undo a longer write. So it makes the object full.
         written = null;
-        path.store().write(path.key(), size, content);
-        written = size < MAX_REWRITTEN_BYTES ? content.read(0, (int) size) : null;
+        boolean isReplaceable = store.write(key, size, content);
+        written = isReplaceable && size < MAX_REWRITTEN_BYTES ? content.read(0, (int) size) : null;
         return size;
     }
 }

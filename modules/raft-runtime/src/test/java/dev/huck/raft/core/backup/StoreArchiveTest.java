@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.spi.BackupStore;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,6 +63,15 @@ class StoreArchiveTest {
         Files.delete(obstacle);
         archive(3, 4);
         assertSegments(4, 1L, 3L);
+    }
+
+    @Test
+    void objectWhoseWriteWasRetriedIsNeverExtended() throws IOException {
+        BackupStore retrying = (BackupStore) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {BackupStore.class}, (proxy, write, arguments) -> false);
+        GrowingObject object = new GrowingObject(retrying, "log");
+        assertEquals(1, object.append(List.of(new byte[1])));
+        assertTrue(object.isFull());
     }
 
     private ConfirmedTime confirmAt(long second) throws IOException {
