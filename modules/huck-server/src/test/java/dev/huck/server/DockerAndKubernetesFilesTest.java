@@ -179,12 +179,14 @@ class DockerAndKubernetesFilesTest {
             String name = (String) at(variable, "name");
             environment.put(name, ((String) map(variable).getOrDefault("value", name)).replace("$(HUCK_ID)", "db-0"));
         }
+        // This module does not have backup-s3, so folders stand for the bucket.
+        environment.replaceAll((name, value) -> value.replace("s3://", "/"));
         String settings = settings(List.of(), environment);
         for (String line : List.of(
                 "advertise db-0.db.shop.svc:7481",
                 "cluster-port 8100-8111",
-                "backup-dir s3://bucket/new",
-                "restore s3://bucket/old",
+                "backup-dir /bucket/new",
+                "restore /bucket/old",
                 "restore-nodes 6",
                 "max-sessions 2000000")) {
             assertTrue(settings.contains("\n" + line + " "), line + " is not in " + settings);
