@@ -74,7 +74,6 @@ module dev.huck.raft.runtime {
 
     provides dev.huck.raft.api.spi.LogStoreProvider with
             dev.huck.raft.core.platform.memory.MemoryLogStoreProvider;
-
     provides dev.huck.raft.api.spi.BackupStoreProvider with
             dev.huck.raft.core.backup.FolderStore;
 }

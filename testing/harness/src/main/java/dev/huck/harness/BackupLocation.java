@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 public final class BackupLocation implements AutoCloseable {
     private @Nullable MinioServer server;
 
+    public BackupLocation() {}
+
     /** Returns an empty place for backups, whose files lie within a test's folder. */
     public Path create(Path folder) throws IOException {
         if (!"s3".equals(System.getProperty("huck.backups"))) {
