@@ -12,6 +12,7 @@ import japicmp.filter.JavadocLikePackageFilter;
 import japicmp.model.AccessModifier;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibilityChangeType;
+import japicmp.model.JApiMethod;
 import japicmp.model.JApiSemanticVersionLevel;
 import japicmp.output.OutputFilter;
 import japicmp.output.stdout.StdoutOutputGenerator;
@@ -29,10 +30,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javassist.CtClass;
 import javassist.NotFoundException;
+import javassist.bytecode.AnnotationDefaultAttribute;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -111,6 +114,10 @@ class ApiCompatibilityIT {
         options.addOverrideCompatibilityChange(new JarArchiveComparatorOptions.OverrideCompatibilityChange(
                 JApiCompatibilityChangeType.METHOD_ABSTRACT_NOW_DEFAULT, true, true, JApiSemanticVersionLevel.MINOR));
 
+        // Private classes of raft-json implement interfaces of Kotlin, which only Kotlin programs bring.
+        options.getIgnoreMissingClasses()
+                .setIgnoreMissingClassRegularExpression(List.of(Pattern.compile("kotlin\\..*")));
+
         List<JApiClass> classes = new JarArchiveComparator(options)
                 .compare(
                         new JApiCmpArchive(api.jar().toFile(), "released"),
@@ -119,6 +126,7 @@ class ApiCompatibilityIT {
         // Without this filter, a change to a private member makes its class count as incompatible.
         new OutputFilter(Options.newDefault()).filter(classes);
         assertFalse(classes.isEmpty(), "no class was compared");
+        classes.forEach(type -> type.getMethods().removeIf(ApiCompatibilityIT::isNewElementWithDefault));
         List<JApiClass> broken = classes.stream()
                 .filter(type ->
                         type.getOldClass().map(ApiCompatibilityIT::isAccessible).orElse(true))
@@ -130,6 +138,13 @@ class ApiCompatibilityIT {
             return broken.stream().map(JApiClass::getFullyQualifiedName).toList() + "\n"
                     + new StdoutOutputGenerator(report, broken).generate();
         });
+    }
+
+    /** japicmp takes an annotation's new element for an abstract method, although no use of the annotation must name it. */
+    private static boolean isNewElementWithDefault(JApiMethod method) {
+        return method.getOldMethod().isEmpty()
+                && method.getNewMethod().orElseThrow().getMethodInfo2().getAttribute(AnnotationDefaultAttribute.tag)
+                        != null;
     }
 
     /** The types nested in a package-private interface are public, but no program can name them. */
