@@ -19,20 +19,30 @@ final class ListenerTimer {
 
     /** Ends the election timer of a division that has just started, if the division is a listener. */
     static void stop(Division division) {
+        if (!stopIfRunning(division) && division.getInfo().isListener()) {
+            LoggerFactory.getLogger("dev.huck.raft").warn("can't find Ratis's thread {}", threadName(division));
+        }
+    }
+
+    /** Ends the election timer of a listener, and returns whether there was such a timer. */
+    static boolean stopIfRunning(Division division) {
         ThreadGroup group = division.getThreadGroup();
         Thread[] threads = new Thread[group.activeCount() + SPARE_THREAD_SLOTS];
         group.enumerate(threads);
-        String name = division.getMemberId() + THREAD_NAME_SUFFIX;
+        String name = threadName(division);
         List<Thread> timers = Arrays.stream(threads)
                 .filter(Objects::nonNull)
                 .filter(thread -> thread.getName().equals(name))
                 .toList();
         // The role is read last: a promotion changes the role before it starts the voter's timer, which must run.
-        if (division.getInfo().isListener()) {
-            timers.forEach(Thread::interrupt);
-            if (timers.isEmpty()) {
-                LoggerFactory.getLogger("dev.huck.raft").warn("can't find Ratis's thread {}", name);
-            }
+        if (!division.getInfo().isListener()) {
+            return false;
         }
+        timers.forEach(Thread::interrupt);
+        return !timers.isEmpty();
+    }
+
+    private static String threadName(Division division) {
+        return division.getMemberId() + THREAD_NAME_SUFFIX;
     }
 }

@@ -1,15 +1,10 @@
 package dev.huck.engine.ratis;
 
-import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.rpc.RpcFactory;
-import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
-import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.statemachine.SnapshotInfo;
@@ -23,26 +18,6 @@ import org.jspecify.annotations.Nullable;
  * and when it joins a typed service.
  */
 class RatisLogAppender extends GrpcLogAppender {
-    /** Ratis's gRPC transport with Huck's appenders. Ratis creates an instance from the class's name. */
-    static final class Rpc implements RpcType {
-        @Override
-        public String name() {
-            return Rpc.class.getName();
-        }
-
-        @Override
-        public RpcFactory newFactory(Parameters parameters) {
-            return new GrpcFactory(parameters) {
-                @Override
-                public LogAppender newLogAppender(Division server, LeaderState leader, FollowerInfo follower) {
-                    return ((RatisStateMachineAdapter) server.getStateMachine()).isOnDisk()
-                            ? new DiskStateLogAppender(server, leader, follower)
-                            : new RatisLogAppender(server, leader, follower);
-                }
-            };
-        }
-    }
-
     private final OnDemandSnapshots snapshots;
     private volatile boolean isAwaitingSnapshot;
 

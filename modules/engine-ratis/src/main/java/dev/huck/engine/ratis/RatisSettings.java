@@ -47,7 +47,7 @@ final class RatisSettings {
     static RaftProperties of(Options options, String listen, Path data) {
         RaftProperties properties = new RaftProperties();
         setFolder(properties, data);
-        RaftConfigKeys.Rpc.setType(properties, new RatisLogAppender.Rpc());
+        RaftConfigKeys.Rpc.setType(properties, new RatisRpcType());
         HostPort at = HostPort.parse(listen).orElseThrow();
         GrpcConfigKeys.Server.setHost(properties, at.host());
         GrpcConfigKeys.Server.setPort(properties, RatisMemberId.ratisPort(at.port()));
