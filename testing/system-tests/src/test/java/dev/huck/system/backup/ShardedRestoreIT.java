@@ -44,9 +44,8 @@ class ShardedRestoreIT {
     /** More than a node accepts with {@link #JVM_FLAGS}. Each of the six nodes has half of the data. */
     private static final int VALUES = 4_400;
 
-    /** With S3, the heap must also hold the client library and the entries that wait for their upload. */
-    private static final String JVM_FLAGS =
-            NodeProcess.FAST_START_JVM_FLAGS + (BackupLocation.isS3() ? " -Xmx320m" : " -Xmx256m") + " -XX:NewRatio=7";
+    /** A node refuses writes at 190 MiB. Its share is 105 MiB; the rest is for cached entries, uploads and a moving shard. */
+    private static final String JVM_FLAGS = NodeProcess.FAST_START_JVM_FLAGS + " -Xmx320m -XX:NewRatio=7";
 
     @TempDir
     Path folder;
