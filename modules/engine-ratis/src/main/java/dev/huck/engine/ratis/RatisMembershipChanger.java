@@ -35,7 +35,6 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
-import org.apache.ratis.protocol.exceptions.SetConfigurationException;
 import org.apache.ratis.thirdparty.io.grpc.Context;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -314,8 +313,28 @@ final class RatisMembershipChanger {
             if (!members.containsValue(false)) {
                 throw new HuckException.Rejected("ERR the last voter can't be removed");
             }
-            return setConfiguration(group, members);
+            return changeOneVoterAtATime(group, members);
         });
+    }
+
+    private RaftClientReply changeOneVoterAtATime(RaftGroup group, Map<RatisMemberId, Boolean> members)
+            throws IOException {
+        RaftPeerId leader = ratis.leader();
+        List<Map<RatisMemberId, Boolean>> steps = SingleVoterChanges.split(
+                learnerFlags(group.getPeers()),
+                members,
+                member -> ratis.responds(member.peer(false)).join(),
+                leader == null ? List.of(folder.name()) : List.of(RatisMemberId.of(leader), folder.name()));
+        RaftGroup current = group;
+        for (Map<RatisMemberId, Boolean> step : steps.subList(0, steps.size() - 1)) {
+            check(setConfiguration(current, step));
+            current = RaftGroup.valueOf(
+                    group.getGroupId(),
+                    step.entrySet().stream()
+                            .map(each -> each.getKey().peer(each.getValue()))
+                            .toList());
+        }
+        return setConfiguration(current, members);
     }
 
     private void apply(MembershipChange.Step step, Map<RatisMemberId, Boolean> members, RaftGroup before) {
@@ -447,12 +466,6 @@ final class RatisMembershipChanger {
     private RaftClientReply setConfiguration(RaftGroup group, Map<RatisMemberId, Boolean> members) throws IOException {
         try (RaftClient client = ratis.server().admin(group, ratis.leader())) {
             return client.admin().setConfiguration(compareAndSet(learnerFlags(group.getPeers()), members));
-        } catch (SetConfigurationException e) {
-            if (String.valueOf(e.getMessage()).contains("changes a majority")) {
-                throw RatisUnsupportedFeatures.command(
-                        "a change after which half of the voters are new; add one at a time");
-            }
-            throw e;
         }
     }
 }

@@ -107,10 +107,11 @@ class RatisJoinTest {
                 assertEquals(3, sendCommand(voter, "add"));
                 assertEquals(List.of("a", "b", "c"), ids(voter));
                 assertEquals(2, voters(voter));
-                assertRejected(
-                        "add one at a time",
-                        first,
-                        MembershipChange.builder().remove("a").promote("b"));
+                // Ratis would refuse this change as a single step, because half of the voters are new.
+                changeMembers(voter, MembershipChange.builder().remove("a").promote("b"));
+                assertEquals(4, sendCommand(learner, "add"));
+                assertEquals(List.of("b", "c"), ids(learner));
+                assertEquals(2, voters(learner));
             }
         }
     }
