@@ -1,6 +1,5 @@
 package dev.huck.engine.ratis;
 
-import java.lang.reflect.Field;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -25,17 +24,6 @@ final class JointConfiguration {
                 == configuration.getPreviousPeers(RaftPeerRole.LISTENER).size()) {
             return;
         }
-        try {
-            Object old = privateField(configuration, "oldConf").get(configuration);
-            privateField(old, "listeners").set(old, remaining);
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("use the version of Ratis on which engine-ratis depends", e);
-        }
-    }
-
-    private static Field privateField(Object owner, String name) throws NoSuchFieldException {
-        Field field = owner.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return field;
+        RatisInternals.setField(RatisInternals.call(configuration, "getOldConf"), "listeners", remaining);
     }
 }

@@ -62,6 +62,7 @@ final class RatisFollowerMonitor {
         if (ratis.needsRestart()) {
             restart.run();
         }
+        ratis.division().ifPresent(ListenerRole::demoteIfNoVoter);
         long before = term;
         term = ratis.term();
         List<RatisMemberId> members = ratis.members().stream()

@@ -36,6 +36,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.thirdparty.io.grpc.Context;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -327,14 +328,26 @@ final class RatisMembershipChanger {
                 leader == null ? List.of(folder.name()) : List.of(RatisMemberId.of(leader), folder.name()));
         RaftGroup current = group;
         for (Map<RatisMemberId, Boolean> step : steps.subList(0, steps.size() - 1)) {
-            check(setConfiguration(current, step));
+            check(changeOneVoter(current, step));
             current = RaftGroup.valueOf(
                     group.getGroupId(),
                     step.entrySet().stream()
                             .map(each -> each.getKey().peer(each.getValue()))
                             .toList());
         }
-        return setConfiguration(current, members);
+        return changeOneVoter(current, members);
+    }
+
+    /**
+     * The leader of two voters does not remove itself. If it lost leadership with the final entry in its log alone, it could
+     * neither stand for election nor vote for the other voter.
+     */
+    private RaftClientReply changeOneVoter(RaftGroup group, Map<RatisMemberId, Boolean> members) throws IOException {
+        List<RaftPeer> voters = peers(members, false);
+        if (voters.size() == 1 && peers(learnerFlags(group.getPeers()), false).size() == 2) {
+            check(transfer(group, voters.get(0).getId()));
+        }
+        return setConfiguration(group, members);
     }
 
     private void apply(MembershipChange.Step step, Map<RatisMemberId, Boolean> members, RaftGroup before) {
@@ -416,11 +429,15 @@ final class RatisMembershipChanger {
             RaftPeerId to = idOrAddress.isEmpty()
                     ? ratis.successor()
                     : requireMember(idOrAddress, voters).peerId();
-            try (RaftClient client = ratis.server().admin(group, ratis.leader())) {
-                return client.admin()
-                        .transferLeadership(to, 3 * options.electionTimeoutMax().toMillis());
-            }
+            return transfer(group, to);
         });
+    }
+
+    private RaftClientReply transfer(RaftGroup group, @Nullable RaftPeerId to) throws IOException {
+        try (RaftClient client = ratis.server().admin(group, ratis.leader())) {
+            return client.admin()
+                    .transferLeadership(to, 3 * options.electionTimeoutMax().toMillis());
+        }
     }
 
     // ---- Ratis's configuration

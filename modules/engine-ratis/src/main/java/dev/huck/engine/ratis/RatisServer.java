@@ -103,7 +103,7 @@ final class RatisServer {
         try {
             server.start();
             for (RaftGroupId group : server.getGroupIds()) {
-                ListenerTimer.stop(server.getDivision(group));
+                ListenerRole.stopTimer(server.getDivision(group));
             }
         } catch (IOException | RuntimeException e) {
             rethrowRefusal(e);
@@ -150,7 +150,7 @@ final class RatisServer {
         if (!reply.isSuccess()) {
             throw new IOException("Ratis does not take part in the cluster", reply.getException());
         }
-        ListenerTimer.stop(server.getDivision(group.getGroupId()));
+        ListenerRole.stopTimer(server.getDivision(group.getGroupId()));
     }
 
     /**
