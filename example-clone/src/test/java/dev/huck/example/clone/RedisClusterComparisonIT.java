@@ -231,8 +231,8 @@ class RedisClusterComparisonIT {
                         .map(line -> line.replaceAll(".* (name=\\S*) .*", "$1"))
                         .toList();
             case "hello" -> reply.subList(reply.indexOf("$mode"), reply.indexOf("$modules"));
-            // Of several errors, the one about another database comes first in the clone.
-            case "copy" -> List.of(reply.get(0).split(" ")[0]);
+            // Of several errors, the clone may report another one than Redis.
+            case "copy", "swapdb" -> List.of(reply.get(0).split(" ")[0]);
             case "role" -> reply.subList(0, 2);
             default -> ReplyComparison.comparable(command, reply);
         };
