@@ -196,6 +196,8 @@ class ShardedClusterClientsIT {
                         // in Redis.
                         .filter(error -> !(name.equals("remove")
                                 && error.matches(".*Library ('.*' already exists|not found).*")))
+                        // A node that stops can't confirm that every shard has got a library.
+                        .filter(error -> !(name.equals("remove") && error.contains("UNKNOWN the change is recorded")))
                         .toList();
                 expectations.add(() -> assertEquals(List.of(), errors, client + " at: " + name + " " + run.warnings()));
             }
