@@ -7,14 +7,20 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.huck.harness.Await;
-import dev.huck.json.Machines;
+import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.Voting;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import dev.huck.raft.testkit.log.disk.DirectoryTrees;
+import java.io.DataInput;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -34,23 +40,43 @@ class LearnerAheadOfLeaderTest {
     private final CompletableFuture<Boolean> resumed = new CompletableFuture<>();
 
     @RegisterExtension
-    final TestCluster cluster = TestCluster.of(3, this::machine).options(options -> options.durability(Durability.LOW));
+    final TestCluster cluster = TestCluster.of(3, Counter::new).options(options -> options.durability(Durability.LOW));
 
-    static final class Counter {
-        long count;
-    }
+    /** Has no schema, so a learner replays the log instead of beginning with a snapshot. */
+    private final class Counter implements Machine {
+        private long count;
+        private final CommandTable commands = CommandTable.builder()
+                .write("incr", Arity.arity(0), (context, command, reply) -> reply.integer(++count))
+                .write("index", Arity.arity(0), (context, command, reply) -> reply.integer(context.index()))
+                .write("stall", Arity.arity(1), (context, command, reply) -> {
+                    if (Thread.currentThread().getName().endsWith(command.string(0))) {
+                        stalled.complete(true);
+                        resumed.join();
+                    }
+                    reply.ok();
+                })
+                .build();
 
-    private Machine machine() {
-        return Machines.json(
-                new Counter(), commands -> commands.write("incr", (state, context, command) -> ++state.count)
-                        .write("index", (state, context, command) -> context.index())
-                        .write("stall address", (state, context, command) -> {
-                            if (Thread.currentThread().getName().endsWith(command.string(0))) {
-                                stalled.complete(true);
-                                resumed.join();
-                            }
-                            return state.count;
-                        }));
+        @Override
+        public CommandTable commands() {
+            return commands;
+        }
+
+        @Override
+        public void command(Applier applier, Command command) {
+            commands.dispatch(applier, command);
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            long captured = count;
+            return out -> out.writeLong(captured);
+        }
+
+        @Override
+        public void restore(DataInput in) throws IOException {
+            count = in.readLong();
+        }
     }
 
     @Test
