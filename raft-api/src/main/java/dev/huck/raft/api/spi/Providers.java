@@ -139,16 +139,17 @@ public final class Providers {
         List<S> found = new ArrayList<>();
         try {
             load(service).forEach(found::add);
-        } catch (ServiceConfigurationError e) {
+        } catch (ServiceConfigurationError | LinkageError e) {
             throw new HuckException.StartFailed(
                     "ERR a provider of " + service.getSimpleName() + " can't be loaded: " + describe(e), e);
         }
         return found;
     }
 
-    private static String describe(ServiceConfigurationError error) {
-        if (error.getCause() instanceof NoClassDefFoundError missing
-                && missing.getCause() instanceof ClassNotFoundException) {
+    private static String describe(Error error) {
+        // JDK 17 wraps the error of a provider that can't be linked, and JDK 25 does not.
+        Throwable cause = error instanceof ServiceConfigurationError ? error.getCause() : error;
+        if (cause instanceof NoClassDefFoundError missing && missing.getCause() instanceof ClassNotFoundException) {
             String name = String.valueOf(missing.getMessage()).replace('/', '.');
             return "the class " + name + " is missing"
                     + (name.startsWith("dev.huck.raft.core.") ? "; add the dependency dev.huck:raft-runtime" : "");
