@@ -40,6 +40,12 @@ class WaitInScriptsTest {
     }
 
     @Test
+    void commandsOfTheFeedAreUnknownToTheAclCheckOfVersion5() {
+        node.version(5);
+        assertTrue(eval("return redis.acl_check_cmd('RAFT', 'FEED', 'INFO')").contains("Invalid command"));
+    }
+
+    @Test
     void waitInAScriptConfirmsNoNode() {
         Result zero = new Result.Int(0);
         assertEquals(zero, node.send("EVAL", "return redis.call('WAIT', 1, 0)", 0));

@@ -71,7 +71,7 @@ public final class CommandVersionGate {
             "shardcheck-finding");
 
     /** The subcommands of {@code RAFT} that nodes with version 5 lack. */
-    private static final Set<String> VERSION_6_RAFT_SUBCOMMANDS = Set.of("compare", "version");
+    private static final Set<String> VERSION_6_RAFT_SUBCOMMANDS = Set.of("compare", "feed", "version");
 
     /** The highest command version that this node has applied a write with. */
     private volatile int appliedVersion;
