@@ -8,6 +8,8 @@ import java.util.OptionalLong;
  * A membership change. All its steps take effect together, through one joint configuration (Raft §6), so several nodes
  * can be replaced at once without reducing fault tolerance in between. New voters catch up first. Immutable.
  *
+ * <p>The engine for Ratis changes one voter at a time instead, so an interrupted change may be partly done.
+ *
  * <pre>{@code
  * node.changeMembers(MembershipChange.builder()
  *         .basedOn(node.status().configuration().index())

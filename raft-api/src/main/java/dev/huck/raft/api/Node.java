@@ -231,8 +231,8 @@ public interface Node extends AutoCloseable {
     }
 
     /**
-     * Changes the membership atomically; see {@link MembershipChange}. Only works on the leader, with one change at a
-     * time.
+     * Changes the membership atomically, except on Ratis; see {@link MembershipChange}. Only works on the leader, with
+     * one change at a time.
      *
      * <p>Fails with {@link HuckException.Busy} while another change is in progress, or if the new configuration could
      * not elect a leader without a voter that is currently unreachable or recovering. Fails with
