@@ -98,7 +98,8 @@ public final class GroupEventLog {
                     ? group.voters().stream().sorted().toList()
                     : before;
             updated.put(group.id(), nodes);
-            if (before != null && !before.equals(nodes)) {
+            // A restored group has no voter at first.
+            if (before != null && !before.isEmpty() && !before.equals(nodes)) {
                 add(
                         now,
                         GroupEvent.Type.MOVED,

@@ -4,16 +4,24 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.raft.api.ClusterHealth;
 import dev.huck.raft.api.ClusterHealth.NodeHealth;
+import dev.huck.raft.api.GroupEvent;
 import dev.huck.raft.api.NodeProblem;
 import dev.huck.raft.api.NodeProblem.Kind;
+import dev.huck.raft.core.model.group.GroupDirectory;
+import dev.huck.raft.core.model.group.GroupRecord;
+import dev.huck.raft.core.model.group.ReplicaRecord;
+import dev.huck.raft.core.model.group.ShardTable;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests the events of nodes and zones. The first letter of a node's id is its zone. */
+/** Tests the events of groups, nodes and zones. The first letter of a node's id is its zone. */
 class GroupEventLogTest {
     private final GroupEventLog log = new GroupEventLog();
     private final List<String> members = new ArrayList<>(List.of("a1", "a2", "b1"));
@@ -80,5 +88,30 @@ class GroupEventLogTest {
         assertEquals(List.of(), poll());
         members.add("b2");
         assertEquals(List.of(), poll());
+    }
+
+    @Test
+    void firstVoterOfARestoredGroupIsNoMove() {
+        pollGroupOn("a1", ReplicaRecord.State.CLAIMED);
+        pollGroupOn("a1", ReplicaRecord.State.VOTER);
+        pollGroupOn("b1", ReplicaRecord.State.VOTER);
+        assertEquals(
+                List.of("Moved orders from a1 to b1"),
+                log.events().stream().map(GroupEvent::description).toList());
+    }
+
+    private void pollGroupOn(String node, ReplicaRecord.State state) {
+        GroupRecord group = new GroupRecord(
+                1,
+                "orders",
+                "default",
+                7,
+                true,
+                new GroupRecord.Placement(List.of(node), false, 1),
+                new GroupRecord.Leadership("", 0, node),
+                List.of(new ReplicaRecord(2, node, state, 3)));
+        GroupDirectory directory = new GroupDirectory(
+                3, new TreeMap<>(Map.of("orders", group)), new TreeSet<>(), false, 0, ShardTable.NONE, new TreeMap<>());
+        log.updateGroups(new ClusterHealth(List.of(), List.of(), List.of()), directory, Instant.EPOCH);
     }
 }
