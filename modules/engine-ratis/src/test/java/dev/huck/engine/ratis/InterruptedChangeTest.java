@@ -98,6 +98,24 @@ class InterruptedChangeTest {
     }
 
     @Test
+    void promotionThatTheNextLeaderLacksIsUndone() throws Exception {
+        Node leader = start(3, 1);
+        Node learner = nodes.get(3);
+        // Nobody is elected before the old leader has asked d for a vote, which makes d act on its promotion.
+        failVoteRequests(candidate -> true);
+        cutOff(nodes.subList(0, 3), InterruptedChangeTest::isJoint);
+        leader.changeMembers(MembershipChange.builder().promote("d").build());
+        Await.until("d has its promotion", () -> learner.status().role() != Role.LEARNER);
+        leader.close();
+        failVoteRequests(candidate -> isNode(candidate, learner));
+        reconnect();
+
+        Await.until("d is a learner again", () -> learner.status().role() == Role.LEARNER);
+        assertEquals(5, sendCommand(learner, "add"));
+        assertEquals(3, voters(learner));
+    }
+
+    @Test
     void lastVoterLeadsAfterTheLeaderOfTwoIsRemoved() throws Exception {
         Node leader = start(2, 0);
         Node other = nodes.get(1 - nodes.indexOf(leader));
@@ -145,6 +163,15 @@ class InterruptedChangeTest {
             return false;
         });
         return isCutOff;
+    }
+
+    private static void failVoteRequests(Predicate<Object> candidates) {
+        CodeInjectionForTesting.put(REQUEST_VOTE, (receiver, candidate, arguments) -> {
+            if (candidates.test(candidate)) {
+                throw new IllegalStateException("the test keeps this candidate from being elected");
+            }
+            return false;
+        });
     }
 
     private static void reconnect() {
