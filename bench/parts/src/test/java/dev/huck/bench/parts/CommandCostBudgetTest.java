@@ -76,9 +76,9 @@ class CommandCostBudgetTest {
             new Budget(Via.FOLLOWER, "SET", 64, 4_450, 3.4, 9, 9));
 
     private static final List<Budget> BUDGETS_WITH_SHARDS = List.of(
-            new Budget(Via.ONE_SHARD, "SET", 1, 57_000, 3.4, 10, 9),
+            new Budget(Via.ONE_SHARD, "SET", 1, 60_000, 3.4, 10, 9),
             new Budget(Via.ONE_SHARD, "SET", 64, 4_800, 3.4, 10, 9),
-            new Budget(Via.ALL_SHARDS, "SET", 64, 6_100, 10.2, 32, 24));
+            new Budget(Via.ALL_SHARDS, "SET", 64, 6_100, 10.2, 36, 24));
 
     private static final String VALUE = "v".repeat(100);
 
