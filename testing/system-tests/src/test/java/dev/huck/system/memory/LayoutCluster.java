@@ -99,7 +99,8 @@ record LayoutCluster(Layout layout, ClusterProcesses processes) implements AutoC
         for (NodeProcess node : processes.nodes()) {
             node.start();
         }
-        Await.until(keys + " keys", () -> keys.equals(ask("DBSIZE")));
+        // A read waits until the log is replayed, which may take longer than the client's timeout.
+        Await.retrying(keys + " keys", () -> keys.equals(ask("DBSIZE")) ? keys : null);
     }
 
     @Override
