@@ -329,7 +329,7 @@ make_class_archive() (
     second=$!
     # Use a subshell, because a write to a dead node's socket would kill the shell.
     (train 8<>"/dev/tcp/127.0.0.1/$port")
-    end=$((SECONDS + 30))
+    end=$((SECONDS + 90)) # At its exit, the node starts another JVM that assembles the cache.
   fi
   kill "$node"
   while kill -0 "$node" && ((SECONDS < end)); do
