@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("ci")
 class RequestVoteHandlerTest {
     @Test
-    void emptyLearnerRefusesItsVote(@TempDir Path folder) throws IOException {
+    void emptyLearnerRefusesAPreVote(@TempDir Path folder) throws IOException {
         RaftPeer candidate = RaftPeer.newBuilder().setId("a").build();
         RaftPeer learner = RaftPeer.newBuilder()
                 .setId("b")
