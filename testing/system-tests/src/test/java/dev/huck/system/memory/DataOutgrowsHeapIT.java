@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.huck.harness.Await;
 import dev.huck.harness.Engine;
 import dev.huck.harness.Layout;
+import dev.huck.harness.NodeProcess;
 import dev.huck.harness.RespTestClient;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -122,7 +123,10 @@ class DataOutgrowsHeapIT {
     @MethodSource(Layout.ON_BOTH_ENGINES)
     void oneLargeBitmapFitsAndManyAreRefusedOnAllNodesAlike(Layout layout, Engine engine, @TempDir Path folder)
             throws Exception {
-        try (LayoutCluster cluster = LayoutCluster.start(layout, engine, folder, 3, 160);
+        // The launchers use G1. The bitmaps can fill two thirds of the serial collector's smaller old generation,
+        // and a node then refuses small writes too.
+        String jvmFlags = NodeProcess.FAST_START_JVM_FLAGS.replace("UseSerialGC", "UseG1GC") + " -Xmx160m";
+        try (LayoutCluster cluster = LayoutCluster.start(layout, engine, folder, 3, jvmFlags);
                 RespTestClient client = cluster.connect();
                 RespTestClient other =
                         new RespTestClient(cluster.processes().nodes().get(1).port())) {

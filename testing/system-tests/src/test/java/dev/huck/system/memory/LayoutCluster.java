@@ -17,9 +17,13 @@ record LayoutCluster(Layout layout, ClusterProcesses processes) implements AutoC
     /** Starts nodes that tolerate the long pauses of a full heap. */
     static LayoutCluster start(Layout layout, Engine engine, Path folder, int nodes, int heapMegabytes)
             throws Exception {
+        return start(layout, engine, folder, nodes, NodeProcess.FAST_START_JVM_FLAGS + " -Xmx" + heapMegabytes + "m");
+    }
+
+    static LayoutCluster start(Layout layout, Engine engine, Path folder, int nodes, String jvmFlags) throws Exception {
         ClusterProcesses processes =
                 layout.cluster(engine, folder, ClusterProcesses.LONG_TIMEOUTS.toArray(String[]::new));
-        processes.jvm(NodeProcess.FAST_START_JVM_FLAGS + " -Xmx" + heapMegabytes + "m");
+        processes.jvm(jvmFlags);
         LayoutCluster cluster = new LayoutCluster(layout, processes);
         try {
             processes.growOneByOne(nodes);
