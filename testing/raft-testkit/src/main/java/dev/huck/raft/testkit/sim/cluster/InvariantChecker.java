@@ -33,6 +33,7 @@ import dev.huck.raft.testkit.sim.world.SimNodeHandle;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimWorld;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -449,14 +450,18 @@ public final class InvariantChecker implements SimLog.LogObserver {
     }
 
     /**
-     * Handles a power failure of all hosts at once. Committed entries that are on no disk are forgotten; all other
-     * committed entries must be preserved.
+     * Handles a power failure of all hosts at once. Committed entries that are on no voter's disk are forgotten, even
+     * if a learner has them; all other committed entries must be preserved.
      *
      * @return the last committed entry that is preserved
      */
     long onTotalPowerLoss(List<SimHost> hosts) {
+        Configuration newest = hosts.stream()
+                .map(SimHost::configuration)
+                .max(Comparator.comparingLong(Configuration::index))
+                .orElseThrow();
         long last = committed.last();
-        while (last > 0 && !isHeld(hosts, last, committed.term(last))) {
+        while (last > 0 && !isHeldByVoter(newest, new LogPosition(last, committed.term(last)), null)) {
             last--;
         }
         committed.truncate(last);
@@ -478,10 +483,6 @@ public final class InvariantChecker implements SimLog.LogObserver {
                     && !host.equals(except)
                     && host.holds(entry.index(), entry.term());
         });
-    }
-
-    private static boolean isHeld(List<SimHost> hosts, long index, long term) {
-        return hosts.stream().anyMatch(host -> host.holdsDurably(index, term));
     }
 
     @Override

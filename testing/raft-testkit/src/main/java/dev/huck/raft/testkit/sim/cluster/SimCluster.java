@@ -428,13 +428,23 @@ public final class SimCluster {
     /** Cuts the power of all hosts at the same time. */
     public void cutPowerEverywhere() {
         for (SimHost host : hosts) {
+            ConsensusView core = core(host);
+            if (core != null && !core.configuration().isVoter(core.storeId())) {
+                // A reboot takes no time here, so a late heartbeat could make a learner commit lost entries again.
+                network.closeLinksTo(host);
+            }
             crash(host, false);
             host.powerCut(isCountedWhenWritten());
         }
         groups.detectLostEntries();
-        world.trace(
-                -1,
-                "all hosts lose power; the surviving committed entries end at " + invariants.onTotalPowerLoss(hosts));
+        long lastCommitted = invariants.onTotalPowerLoss(hosts);
+        world.trace(-1, "all hosts lose power; the surviving committed entries end at " + lastCommitted);
+        for (SimHost host : hosts) {
+            // A learner whose snapshot covers lost entries would stop, so the operator lets it rejoin with empty disks.
+            if (host.durableSnapshot() > lastCommitted) {
+                loseDisks(host);
+            }
+        }
     }
 
     /** Kills a node. A power failure also loses unsynced data. */

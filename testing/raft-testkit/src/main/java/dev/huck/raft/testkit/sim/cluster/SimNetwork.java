@@ -280,6 +280,13 @@ public final class SimNetwork {
         });
     }
 
+    /** Loses the frames that other nodes have sent to a host so far. */
+    void closeLinksTo(SimHost host) {
+        for (long[] links : reconnectedAt) {
+            links[host.number()] = world.now() + 1;
+        }
+    }
+
     /** A transport gives up a link that has led to the wrong node, and all groups lose their frames on that link. */
     private void closeLink(SimHost from, SimHost to, byte[] frame) {
         world.trace(to.number(), "closes the link from n" + (from.number() + 1));
