@@ -451,6 +451,8 @@ final class RedconTransport implements Transport {
         probeLinks.values().forEach(PeerLink::close);
         accepted.newCloseFuture().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
         accepted.close().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
+        // A stopping event loop closes its channels before it runs its tasks, which write the links' last frames.
+        linkThreads.awaitTasks(CLOSE_TIMEOUT_MILLIS);
         shutDown();
     }
 

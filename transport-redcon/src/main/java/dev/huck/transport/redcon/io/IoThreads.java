@@ -14,7 +14,10 @@ import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The I/O threads, and the kind of channel that they use. There is one thread for every two processors, because the
@@ -53,6 +56,18 @@ public record IoThreads(
     public static IoThreads openForLinks() {
         return new IoThreads(
                 newGroup("huck-links-", isNetty41(), false), NioServerSocketChannel.class, SharedSocketChannel::new);
+    }
+
+    /** Waits until the threads have run the tasks that they have already been given, or until the timeout expires. */
+    public void awaitTasks(long timeoutMillis) {
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        for (EventExecutor loop : group) {
+            try {
+                loop.submit(() -> {}).awaitUninterruptibly(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            } catch (RejectedExecutionException e) {
+                // The thread has ended, and runs no further task.
+            }
+        }
     }
 
     private static EventLoopGroup newGroup(String prefix, boolean netty41, boolean epoll) {

@@ -29,6 +29,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -332,7 +333,8 @@ class PeerLinkTest {
         assertTrue(sender.exchange("\u00f5HELLO\r\n").startsWith("-ERR unknown command"));
     }
 
-    @Test
+    /** Repeated, because the frame is at risk only if the link's thread wakes up after it has been told to stop. */
+    @RepeatedTest(value = 200, failureThreshold = 1)
     void closeSendsTheQueuedFrames() throws Exception {
         try (TransportFixture receiver = new TransportFixture()) {
             send(receiver, Lane.CONTROL, bytes("first"));
