@@ -313,6 +313,17 @@ class GroupClientsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void blockedCommandIsCancelledWhileItsHalfClosedClientWaitsToSelectAGroup(boolean hasRouter) throws IOException {
+        RespTestClient client = connect(1, hasRouter ? "g" : "default");
+        assertEquals("OK", client.call("RAFT", "GROUP", "USE", "default"));
+        client.sendRaw("BLPOP jobs 0\r\nRAFT GROUP USE g\r\n").shutdownOutput();
+        assertEquals("", client.readUntilClosed());
+        // The push may precede the cancellation. Then the element is popped, and pushed back.
+        assertEquals("[1, [jobs, job]]", pipeline(connect(0, "default"), "RPUSH jobs job", "BLPOP jobs 15"));
+    }
+
+    @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void listenerGetsMessagesUntilItIsCancelled(int node) throws Exception {
         BlockingQueue<String> events = new LinkedBlockingQueue<>();

@@ -349,11 +349,13 @@ final class ConnectionRouter implements ClientChannels {
         output.writable();
     }
 
+    /** Does not wait for the delayed commands, because those may wait for the blocked command that must be cancelled. */
     @Override
     public void inputEnded() {
-        output.lock.run(shardRoutes::inputEnded);
-        inOrder(() -> {
+        output.lock.run(() -> {
+            output.inputEnded();
             homeRoute.inputEnded();
+            shardRoutes.used().forEach(GroupRoute::inputEnded);
             routes.forEach(GroupRoute::inputEnded);
         });
     }

@@ -56,6 +56,7 @@ public final class ClientOutput {
     private boolean isStarted;
     private boolean isWriting;
     private boolean isDisconnecting;
+    private boolean hasInputEnded;
     private volatile boolean isClosed;
 
     /** @param home the channel of the default group */
@@ -130,6 +131,15 @@ public final class ClientOutput {
     /** Whether the client has left. */
     public boolean isClosed() {
         return isClosed;
+    }
+
+    /** Records that the client has closed its sending side. It may still read its replies, or be gone. */
+    public void inputEnded() {
+        hasInputEnded = true;
+    }
+
+    boolean hasInputEnded() {
+        return hasInputEnded;
     }
 
     /** Discards all further output, because the client has left. */

@@ -72,7 +72,6 @@ public final class GroupRoute {
     private boolean isRetryScheduled;
     private int retries;
     private boolean isClosing;
-    private boolean hasInputEnded;
     private volatile long seenIndex;
     private volatile boolean hasState;
     private volatile boolean mayBeBlocked;
@@ -188,8 +187,8 @@ public final class GroupRoute {
                 : link.connection().unblock(withError);
     }
 
+    /** Tells the replica that the client's {@linkplain ClientOutput#inputEnded input has ended}, once no command is held. */
     public void inputEnded() {
-        hasInputEnded = true;
         advance();
     }
 
@@ -229,7 +228,7 @@ public final class GroupRoute {
         }
         if (held.isEmpty() && current.sent.isEmpty() && (isClosing || (current.isRetiring && !hasState))) {
             disconnect();
-        } else if (held.isEmpty() && hasInputEnded && !current.hasInputEnded) {
+        } else if (held.isEmpty() && output.hasInputEnded() && !current.hasInputEnded) {
             current.hasInputEnded = true;
             current.connection().flush();
             current.connection().inputEnded();

@@ -39,7 +39,6 @@ public final class ShardRoutes {
     private final Map<Integer, GroupRoute> routes = new ConcurrentSkipListMap<>();
     private final Runnable onAnswered = this::answered;
     private @Nullable RedisClusterNode clusterNode;
-    private boolean hasInputEnded;
     private int unanswered;
     private long splitWrites;
     private @Nullable Runnable whenAnswered;
@@ -61,9 +60,6 @@ public final class ShardRoutes {
         if (route == null) {
             route = GroupRoute.toShard(context, shard);
             routes.put(shard, route);
-            if (hasInputEnded) {
-                route.inputEnded();
-            }
         }
         return route;
     }
@@ -150,11 +146,6 @@ public final class ShardRoutes {
                 .flatMap(leader -> HostPort.parse(leader.address()))
                 .map(at -> "MOVED " + slot + " " + at.host() + ":" + ports.portOf(shard, count(), at.port()))
                 .orElse(null);
-    }
-
-    public void inputEnded() {
-        hasInputEnded = true;
-        routes.values().forEach(GroupRoute::inputEnded);
     }
 
     /** Sends a command for which {@link #afterEarlierCommands} waits. */
