@@ -26,6 +26,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that the usual port of a cluster with shards looks like one Redis. The keys {@code b}, {@code c} and {@code a} belong to the
@@ -91,18 +94,28 @@ class ShardsTest {
                         "KEYS *"));
     }
 
-    @Test
-    void commandForASelectedShardIsNotOvertakenAfterTheClientHasLeftThatShard() throws IOException {
+    /** The {@code BLPOP} delays the {@code INCR}, so a {@code GET} that does not wait for both finds no value. */
+    @ParameterizedTest
+    @CsvSource({"RAFT GROUP USE default, OK", "RESET, RESET"})
+    void commandForASelectedShardIsNotOvertakenAfterTheClientHasLeftThatShard(String leave, String reply)
+            throws IOException {
         for (RespTestClient client : List.of(local, relayed)) {
             assertEquals(
-                    "[OK, null, OK, 1, job]",
-                    pipeline(
-                            client,
-                            "RAFT GROUP USE shard-0",
-                            "BLPOP b 0.5",
-                            "RAFT GROUP USE default",
-                            "RPUSH b job",
-                            "LPOP b"));
+                    "[OK, null, 1, " + reply + ", 1, 1]",
+                    pipeline(client, "RAFT GROUP USE shard-0", "BLPOP b 0.5", "INCR b", leave, "GET b", "DEL b"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"RAFT GROUP USE default", "RESET"})
+    void blockedCommandOfASelectedShardIsCancelledWhileItsHalfClosedClientWaitsToLeaveThatShard(String leave)
+            throws IOException {
+        for (RespTestClient client : List.of(local, relayed)) {
+            client.sendRaw("RAFT GROUP USE shard-0\r\nBLPOP b 0\r\n" + leave + "\r\n")
+                    .shutdownOutput();
+            assertEquals("+OK\r\n", client.readUntilClosed());
+            // The push may precede the cancellation. Then the element is popped, and pushed back.
+            assertEquals("[1, [b, job]]", pipeline(connect(0), "RPUSH b job", "BLPOP b 15"));
         }
     }
 
@@ -302,13 +315,6 @@ class ShardsTest {
     void commandAfterAPipelinedUnsubscribeGoesToItsShard() throws IOException {
         local.call("SUBSCRIBE", "news");
         assertEquals("[[unsubscribe, news, 0], null]", pipeline(local, "UNSUBSCRIBE news", "GET absent"));
-    }
-
-    @Test
-    void commandForASelectedShardIsNotOvertakenAfterReset() throws IOException {
-        assertEquals(
-                "[OK, null, RESET, 1, job]",
-                pipeline(local, "RAFT GROUP USE shard-0", "BLPOP b 0.5", "RESET", "RPUSH b job", "LPOP b"));
     }
 
     @Test

@@ -282,11 +282,12 @@ final class ConnectionRouter implements ClientChannels {
         answer(channel -> channel.reset(settings), settings);
         listens = false;
         RoutedCommand request = RoutedCommand.tracking(settings, context.now());
-        inOrder(() -> {
+        // RESET selects the default group, so it waits for a selected shard's commands, as any other selection does.
+        inOrder(() -> shardRoutes.afterEarlierCommands(() -> {
             use(homeRoute);
             shards.reset(request);
             shards.track(request);
-        });
+        }));
     }
 
     @Override
