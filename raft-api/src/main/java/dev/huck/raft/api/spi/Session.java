@@ -297,7 +297,8 @@ public interface Session {
     /**
      * Called when the client has half-closed the connection: it sends no more commands, but may still read replies. A
      * blocked command of this client is cancelled, because a half-closed client can't be distinguished from a client
-     * that has gone; the engine then closes the connection.
+     * that has gone; the engine then closes the connection. A transport that has paused reading calls this method as soon as
+     * it knows, and may then submit the commands that were waiting, and call this method again.
      */
     default void inputEnded() {}
 

@@ -12,6 +12,7 @@ import dev.huck.harness.Await;
 import dev.huck.harness.RespTestClient;
 import dev.huck.json.Machines;
 import dev.huck.raft.api.Client;
+import dev.huck.raft.api.GroupInfo;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.Write;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -35,6 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a group serves clients alike at a node with a replica (1) and, through the relay, at a node without (3). */
@@ -318,9 +321,50 @@ class GroupClientsTest {
         RespTestClient client = connect(1, hasRouter ? "g" : "default");
         assertEquals("OK", client.call("RAFT", "GROUP", "USE", "default"));
         client.sendRaw("BLPOP jobs 0\r\nRAFT GROUP USE g\r\n").shutdownOutput();
-        assertEquals("", client.readUntilClosed());
+        assertTakesNoJob(client, "default");
+    }
+
+    /** The node stops reading after 4,096 unanswered commands. */
+    @ParameterizedTest
+    @CsvSource({"1, default", "1, g", "3, g"})
+    void blockedCommandIsCancelledWhileALongPipelineOfItsHalfClosedClientWaits(int node, String group)
+            throws IOException {
+        RespTestClient client = connect(node, group);
+        client.sendRaw("BLPOP jobs 0\r\n" + "PING\r\n".repeat(12_000)).shutdownOutput();
+        assertTakesNoJob(client, group);
+    }
+
+    @Test
+    void blockedCommandIsCancelledWhileALaterCommandWaitsForTheRelayToANewLeader() throws Exception {
+        RespTestClient client = connect(3, "g");
+        client.sendRaw("INCR n\r\nBLPOP jobs 0\r\n");
+        assertEquals(1L, client.receive());
+        Optional<String> before = leaderOfG();
+        assertEquals("OK", other.call("RAFT", "TRANSFER"));
+        Await.until(
+                "another leader", () -> leaderOfG().isPresent() && !leaderOfG().equals(before));
+        client.sendRaw("INCR n\r\n").shutdownOutput();
+        assertTakesNoJob(client, "g");
+    }
+
+    private static Optional<String> leaderOfG() {
+        return groups(3).list().stream()
+                .filter(group -> group.name().equals("g"))
+                .findFirst()
+                .flatMap(GroupInfo::leader);
+    }
+
+    private void assertTakesNoJob(RespTestClient halfClosed, String group) throws IOException {
+        assertEquals("", halfClosed.readUntilClosed());
         // The push may precede the cancellation. Then the element is popped, and pushed back.
-        assertEquals("[1, [jobs, job]]", pipeline(connect(0, "default"), "RPUSH jobs job", "BLPOP jobs 15"));
+        assertEquals("[1, [jobs, job]]", pipeline(connect(0, group), "RPUSH jobs job", "BLPOP jobs 15"));
+    }
+
+    @Test
+    void subscribersPingKeepsItsReplyBeforeAPipelinedReset() throws IOException {
+        assertEquals(
+                "[OK, [subscribe, news, 1], [pong, ], RESET, PONG]",
+                pipeline(connect(1, "default"), "RAFT GROUP USE g", "SUBSCRIBE news", "PING", "RESET", "PING"));
     }
 
     @ParameterizedTest

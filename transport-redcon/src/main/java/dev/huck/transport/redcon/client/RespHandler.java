@@ -373,6 +373,9 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
                 endInput(context);
             } else {
                 inputEnded = true;
+                // The deferred input may wait for a blocked command, which must not take an element for a departed
+                // client.
+                dispatcher.inputEnded();
             }
         }
     }

@@ -103,10 +103,11 @@ final class ConnectionRouter implements ClientChannels {
             if (!isQueued && LocalGroupConnection.changesSubscriptions(command)) {
                 listens = true;
             }
+            boolean mayBeSubscribed = listens; // A later RESET may clear the field while this command is delayed.
             if (gate.isClosed()) {
-                gate.run(() -> route(request, command, isQueued));
+                gate.run(() -> route(request, command, isQueued, mayBeSubscribed));
             } else {
-                route(request, command, isQueued);
+                route(request, command, isQueued, mayBeSubscribed);
             }
         });
     }
@@ -131,14 +132,14 @@ final class ConnectionRouter implements ClientChannels {
         return null;
     }
 
-    private void route(RoutedCommand request, Command command, boolean isQueued) {
+    private void route(RoutedCommand request, Command command, boolean isQueued, boolean mayBeSubscribed) {
         String group = isQueued ? null : context.home().groupSelectedBy(command);
         if (group != null) {
             // Commands for a shard must not be overtaken through the route that the selection opens.
             shardRoutes.afterEarlierCommands(() -> select(request, group));
         } else if (isSharded()) {
             shards.route(request, command);
-        } else if (!isQueued && isForDefaultGroup(command)) {
+        } else if (!isQueued && isForDefaultGroup(command, mayBeSubscribed)) {
             homeRoute.add(request);
         } else {
             int shard = context.locator().directory().shards().shardOf(selected.name());
@@ -161,10 +162,10 @@ final class ConnectionRouter implements ClientChannels {
         return selected.equals(homeRoute) && shardRoutes.count() > 0;
     }
 
-    private boolean isForDefaultGroup(Command command) {
+    private boolean isForDefaultGroup(Command command, boolean mayBeSubscribed) {
         // A subscriber's PING has another reply, which only the subscriber's group knows.
         return (NodeCommands.includes(command, selected.prototype())
-                        && !(listens && command.name().equals("ping")))
+                        && !(mayBeSubscribed && command.name().equals("ping")))
                 || context.home().context().commands().groupCommand(command.name()) != null;
     }
 

@@ -65,6 +65,7 @@ public final class ClientOutput {
         this.timer = timer;
         this.backpressure = home.replies().backpressure.newPartner();
         this.maxMessageBytes = home.context().budget().connectionLimit();
+        this.hasInputEnded = home.replies().client.isLeaving();
     }
 
     /**

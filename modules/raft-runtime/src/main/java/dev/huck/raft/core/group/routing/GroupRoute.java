@@ -187,7 +187,7 @@ public final class GroupRoute {
                 : link.connection().unblock(withError);
     }
 
-    /** Tells the replica that the client's {@linkplain ClientOutput#inputEnded input has ended}, once no command is held. */
+    /** Tells the replica that the client's {@linkplain ClientOutput#inputEnded input has ended}. */
     public void inputEnded() {
         advance();
     }
@@ -228,7 +228,8 @@ public final class GroupRoute {
         }
         if (held.isEmpty() && current.sent.isEmpty() && (isClosing || (current.isRetiring && !hasState))) {
             disconnect();
-        } else if (held.isEmpty() && output.hasInputEnded() && !current.hasInputEnded) {
+        } else if (output.hasInputEnded() && !current.hasInputEnded) {
+            // Also while commands are held, because those may wait for the blocked command that must be cancelled.
             current.hasInputEnded = true;
             current.connection().flush();
             current.connection().inputEnded();
