@@ -334,6 +334,18 @@ class GroupClientsTest {
         assertTakesNoJob(client, group);
     }
 
+    /** The later commands are short, so that they and the end of the input arrive during the pause. */
+    @Test
+    void blockedCommandIsCancelledIfItsClientHalfClosedBeforeItsGroupWasSelected() throws IOException {
+        RespTestClient client = connect(1, "default");
+        assertEquals("OK", client.call("CLIENT", "PAUSE", 500));
+        client.sendRaw("INCR n\r\nRAFT GROUP USE g\r\nBLPOP jobs 0\r\n" + "x\n".repeat(20_000))
+                .shutdownOutput();
+        assertEquals(1L, client.receive());
+        assertEquals("OK", client.receive());
+        assertTakesNoJob(client, "g");
+    }
+
     @Test
     void blockedCommandIsCancelledWhileALaterCommandWaitsForTheRelayToANewLeader() throws Exception {
         RespTestClient client = connect(3, "g");
