@@ -65,7 +65,9 @@
 
   <build>
     <plugins>
-      <!-- The compiler keeps its default options, because a service must work without special ones. -->
+      <!-- The compiler keeps its default options, because a service must work without special ones.
+           It sets system properties that it needs at its start, and Surefire discards them if another module's tests end
+           just then. So .mvn/jvm.config sets those properties (idea.*) for the whole build. -->
       <plugin>
         <groupId>org.jetbrains.kotlin</groupId>
         <artifactId>kotlin-maven-plugin</artifactId>
