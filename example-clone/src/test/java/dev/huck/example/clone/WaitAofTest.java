@@ -39,7 +39,9 @@ class WaitAofTest {
             wait.sendRaw("WAIT 3 0\r\n").shutdownOutput();
             waitAof.sendRaw("WAITAOF 1 3 0\r\n").shutdownOutput();
             assertEquals("+OK\r\n*2\r\n:1\r\n:2\r\n", sync.readUntilClosed());
-            assertEquals(":2\r\n", wait.readUntilClosed());
+            // Only the leader knows of more replicas than a majority needs, and it may have lost its role meanwhile.
+            String replicas = wait.readUntilClosed();
+            assertTrue(replicas.matches(":[12]\r\n"), replicas);
             assertEquals("*2\r\n:1\r\n:2\r\n", waitAof.readUntilClosed());
         }
     }
