@@ -39,6 +39,7 @@ public final class RespRequestDecoder {
 
     private final int maxArguments;
     private final int maxCommandBytes;
+    private final long memoryBudgetBytes;
 
     /** Data before {@link #start} belongs to returned commands, and is never changed. */
     private byte[] buffer = EMPTY;
@@ -64,9 +65,11 @@ public final class RespRequestDecoder {
     private int[] bounds = NO_BOUNDS;
     private int filled;
 
-    public RespRequestDecoder(int maxArguments, int maxCommandBytes) {
+    /** @param memoryBudgetBytes the memory for the partial commands of all clients, which the caller enforces */
+    public RespRequestDecoder(int maxArguments, int maxCommandBytes, long memoryBudgetBytes) {
         this.maxArguments = maxArguments;
         this.maxCommandBytes = maxCommandBytes;
+        this.memoryBudgetBytes = memoryBudgetBytes;
     }
 
     /**
@@ -215,9 +218,18 @@ public final class RespRequestDecoder {
      */
     private int capacity(int length) {
         int kept = end - start;
-        long known = missing == 1 && bulk >= 0 ? (long) position - start + bulk + 2 : Long.MAX_VALUE;
-        long grown = Math.min(LargeMessageExecutor.grownLength(kept), Math.min(known, MAX_ARRAY_LENGTH));
+        long announced = bulk >= 0 ? (long) position - start + bulk + 2 : kept;
+        long limit = missing == 1 && bulk >= 0 ? announced : limitBeforeLastArgument(kept, announced);
+        long grown = Math.min(LargeMessageExecutor.grownLength(kept), Math.min(limit, MAX_ARRAY_LENGTH));
         return Math.toIntExact(Math.max((long) kept + length, grown));
+    }
+
+    /**
+     * Limits the array of a command whose length is still unknown. Unused capacity counts against the budget, so beyond a
+     * quarter of the budget, the array grows only by a quarter, or to hold the current argument and some short ones.
+     */
+    private long limitBeforeLastArgument(long kept, long announced) {
+        return Math.max(memoryBudgetBytes / 4, Math.max(kept + kept / 4, announced + MAX_LINE_BYTES));
     }
 
     /** Reads {@code *count}; returns false if it is incomplete. */

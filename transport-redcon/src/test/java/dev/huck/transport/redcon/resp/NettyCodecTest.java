@@ -58,7 +58,7 @@ class NettyCodecTest {
             for (int i = random.nextInt(5); i >= 0; i--) {
                 stream.writeBytes(request(random, commands));
             }
-            RespRequestDecoder decoder = new RespRequestDecoder(1 << 20, 64 << 20);
+            RespRequestDecoder decoder = new RespRequestDecoder(1 << 20, 64 << 20, 256 << 20);
             for (int cut = 0; cut <= stream.writerIndex(); cut++) {
                 assertEquals(commands, decode(decoder, halves(stream, cut)), "seed " + seed + ", split at " + cut);
             }
@@ -90,7 +90,7 @@ class NettyCodecTest {
             String value = "x".repeat(length);
 
             ByteBuf request = encode(new ArrayRedisMessage(List.of(bulk("echo"), bulk(value))));
-            RespRequestDecoder decoder = new RespRequestDecoder(1 << 20, 64 << 20);
+            RespRequestDecoder decoder = new RespRequestDecoder(1 << 20, 64 << 20, 256 << 20);
             assertEquals(List.of(List.of("echo", value)), decode(decoder, singleBytes(request)));
 
             ReplyBuffer buffer = new ReplyBuffer(64 << 20, () -> Long.MAX_VALUE);

@@ -92,7 +92,7 @@ class RespDecoderFuzzTest {
     /** Returns the decoded commands, followed by the error if there was one. */
     private List<String> decode(boolean isUnauthenticated, List<String> pieces) {
         List<String> decoded = new ArrayList<>();
-        RespRequestDecoder decoder = new RespRequestDecoder(20, MAX_COMMAND_BYTES);
+        RespRequestDecoder decoder = new RespRequestDecoder(20, MAX_COMMAND_BYTES, 256 << 20);
         decoder.unauthenticated(isUnauthenticated);
         try {
             for (String piece : pieces) {

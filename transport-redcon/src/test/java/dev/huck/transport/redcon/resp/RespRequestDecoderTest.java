@@ -141,7 +141,7 @@ class RespRequestDecoderTest {
 
     @Test
     void sizeLimitAppliesToTheWholeCommand() {
-        RespRequestDecoder decoder = new RespRequestDecoder(1000, 1024);
+        RespRequestDecoder decoder = new RespRequestDecoder(1000, 1024, 256 << 20);
         String part = "$400\r\n" + "x".repeat(400) + "\r\n";
         RespProtocolException refused =
                 assertThrows(RespProtocolException.class, () -> decodeOrThrow(decoder, "*3\r\n" + part + part + part));
@@ -197,6 +197,28 @@ class RespRequestDecoderTest {
         assertEquals(1, decodeOrThrow(decoder, "\r\n").size());
     }
 
+    /** The long arguments are not the last ones, so the decoder can't know the command's length. */
+    @Test
+    void commandOfSeveralArgumentsStaysWithinTheBudget() throws RespProtocolException {
+        int budget = 24 << 20;
+        String piece = "x".repeat(1 << 16);
+        for (int[] sizes : new int[][] {{1, 360}, {4, 72}, {300, 1}}) {
+            int values = sizes[0];
+            int pieces = sizes[1];
+            RespRequestDecoder decoder = new RespRequestDecoder(1 << 20, 64 << 20, budget);
+            decodeOrThrow(decoder, "*" + (values + 2) + "\r\n$4\r\nsadd\r\n");
+            for (int value = 0; value < values; value++) {
+                decodeOrThrow(decoder, "$" + pieces * piece.length() + "\r\n");
+                for (int i = 0; i < pieces; i++) {
+                    decodeOrThrow(decoder, piece);
+                }
+                decodeOrThrow(decoder, "\r\n");
+                assertTrue(decoder.heldBytes() <= budget, values + " values take " + decoder.heldBytes());
+            }
+            assertEquals(1, decodeOrThrow(decoder, "$1\r\nx\r\n").size());
+        }
+    }
+
     @Test
     void decoderHoldsNoMemoryBetweenCommands() throws RespProtocolException {
         RespRequestDecoder decoder = decoder();
@@ -205,7 +227,7 @@ class RespRequestDecoderTest {
     }
 
     private static RespRequestDecoder decoder() {
-        return new RespRequestDecoder(1 << 20, 64 << 20);
+        return new RespRequestDecoder(1 << 20, 64 << 20, 256 << 20);
     }
 
     private static String failure(String stream) {

@@ -14,7 +14,7 @@ import org.openjdk.jmh.infra.Blackhole;
 /** Measures decoding commands from the bytes of one socket read. */
 @State(Scope.Thread)
 public class RequestDecoderBenchmark {
-    private final RespRequestDecoder decoder = new RespRequestDecoder(1 << 20, 64 << 20);
+    private final RespRequestDecoder decoder = new RespRequestDecoder(1 << 20, 64 << 20, 256 << 20);
     private final ByteBuf read;
 
     /** Puts the requests in a direct buffer, like the buffer of a socket. */
