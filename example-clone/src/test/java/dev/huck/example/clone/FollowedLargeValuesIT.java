@@ -216,10 +216,9 @@ class FollowedLargeValuesIT {
         follow.awaitText("up to date");
     }
 
-    /** On a busy host, a script takes longer than the default request timeout. */
     private NodeProcess node(String name, int shards, int megabytes) throws Exception {
         ClusterProcesses cluster =
-                ClusterProcesses.withStableLeader(Files.createDirectory(folder.resolve(name)), "--durability", "low", "--request-timeout", "120s");
+                ClusterProcesses.withStableLeader(Files.createDirectory(folder.resolve(name)), "--durability", "low");
         opened.add(cluster);
         cluster.jvm("-Xmx" + megabytes + "m");
         NodeProcess node = shards == 0 ? cluster.add() : cluster.add("--shards", "" + shards);
