@@ -66,7 +66,7 @@
   <build>
     <plugins>
       <!-- The compiler keeps its default options, because a service must work without special ones.
-           It sets system properties that it needs at its start, and Surefire discards them if another module's tests end
+           Surefire discards the system properties that the compiler sets at its start, if the tests of another module end
            just then. So .mvn/jvm.config sets those properties (idea.*) for the whole build. -->
       <plugin>
         <groupId>org.jetbrains.kotlin</groupId>
