@@ -96,7 +96,8 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
         this.clients = clients;
         this.successor = successor;
         this.largeMessageExecutor = largeMessageExecutor;
-        this.decoder = new RespRequestDecoder(options.maxArguments(), options.maxCommandBytes(), options.memoryBudgetBytes());
+        this.decoder =
+                new RespRequestDecoder(options.maxArguments(), options.maxCommandBytes(), options.memoryBudgetBytes());
         this.partialTimeoutNanos = options.partialCommandTimeout().toNanos();
     }
 
