@@ -158,8 +158,11 @@ class FollowedLargeValuesIT {
                 }
                 long copies = countNewCopies();
                 Object[] words = words(write, form);
-                Object expected = send(plain, write, words, form);
-                assertEquals(expected, send(followed, write, words, form), what);
+                boolean comparesValues = !write.line().matches(UNPREDICTABLE);
+                Object expected = summary(send(plain, write, words, form), comparesValues);
+                Result actual = send(followed, write, words, form);
+                String error = actual instanceof Result.Error ? ": " + actual : "";
+                assertEquals(expected, summary(actual, comparesValues), what + error + "\n" + followed.stderr());
                 if ((form == Form.ALONE || random.nextInt(10) == 0) && !hasMuchData()) {
                     awaitEqualFollowers(what);
                 }
@@ -228,7 +231,17 @@ class FollowedLargeValuesIT {
         return node;
     }
 
-    /** A transaction has shorter arguments, so that it fits into a command. */
+    /**
+     * A transaction must fit into a command. A script's appends would build a string of a sixth of the heap. Before JDK 21, G1 moves no
+     * large array, so the space for that string depends on chance, with or without followers.
+     */
+    private static boolean needsShortValue(SampleWrite write, Form form) {
+        return form == Form.TRANSACTION
+                || (form == Form.SCRIPT
+                        && write.line().startsWith("APPEND ")
+                        && Runtime.version().feature() < 21);
+    }
+
     private Object[] words(SampleWrite write, Form form) throws Exception {
         Object[] words = write.words().toArray(Object[]::new);
         Command command = Command.of(write.words().get(0), Arrays.copyOfRange(words, 1, words.length));
@@ -239,7 +252,7 @@ class FollowedLargeValuesIT {
         for (int i = 0; i < words.length; i++) {
             String word = words[i].toString();
             if (word.equals("$value")) {
-                words[i] = form == Form.TRANSACTION ? value.substring(0, VALUE_BYTES / 20) : value;
+                words[i] = needsShortValue(write, form) ? value.substring(0, VALUE_BYTES / 20) : value;
             } else if (word.equals("$library")) {
                 words[i] = RedisTestData.LIBRARY;
             } else if (word.equals("$functions")) {
@@ -277,26 +290,24 @@ class FollowedLargeValuesIT {
         }
     }
 
-    /** Gives a write fresh copies of its keys, and returns a summary of its replies. */
-    private Object send(NodeProcess node, SampleWrite write, Object[] words, Form form) throws Exception {
+    /** Gives a write fresh copies of its keys, and returns its reply. */
+    private Result send(NodeProcess node, SampleWrite write, Object[] words, Form form) throws Exception {
         deleteCopies(node);
         try (RespTestClient client = new RespTestClient("127.0.0.1", node.port(), 120_000)) {
             for (String word : write.words()) {
                 Await.until("a copy", () -> client.call("COPY", ORIGINAL + word, TAG + word) instanceof Long);
             }
-            Result reply =
-                    switch (form) {
-                        case ALONE -> client.result(words);
-                        case TRANSACTION -> {
-                            client.call("MULTI");
-                            client.pipeline(Collections.nCopies(REPETITIONS, words));
-                            yield client.result("EXEC");
-                        }
-                        case SCRIPT ->
-                            client.result(Stream.concat(Stream.of("EVAL", LOOP, 1, TAG), Stream.of(words))
-                                    .toArray());
-                    };
-            return summary(reply, !write.line().matches(UNPREDICTABLE));
+            return switch (form) {
+                case ALONE -> client.result(words);
+                case TRANSACTION -> {
+                    client.call("MULTI");
+                    client.pipeline(Collections.nCopies(REPETITIONS, words));
+                    yield client.result("EXEC");
+                }
+                case SCRIPT ->
+                    client.result(Stream.concat(Stream.of("EVAL", LOOP, 1, TAG), Stream.of(words))
+                            .toArray());
+            };
         }
     }
 
@@ -319,7 +330,8 @@ class FollowedLargeValuesIT {
             Map<String, Object> keys = contents(followed.port());
             return keys.containsKey("error") ? null : keys;
         });
-        followed.askWithRetry("SET", ORIGINAL + "after", what);
+        // The node answers OOM until it has measured its heap again after a deletion.
+        Await.until("a write at the source", () -> "OK".equals(followed.askWithRetry("SET", ORIGINAL + "after", what)));
         for (int port : followers) {
             try {
                 Await.until("the last write", () -> {
