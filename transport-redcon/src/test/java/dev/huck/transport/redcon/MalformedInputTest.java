@@ -128,8 +128,8 @@ class MalformedInputTest {
         bystander = served.connect();
         RawSocketClient wire = served.connect();
         wire.send("*2\r\n$4\r\nECHO\r\n$60000000\r\n");
-        String refusal =
-                "-BUSY partially received commands use too much memory (--memory-budget); try again" + " later\r\n";
+        String refusal = "-BUSY partially received commands use too much memory (--memory-budget); try again later."
+                + " If one long command always fails, raise the budget and the heap\r\n";
         assertEquals(refusal, wire.send("x".repeat(9 << 20)).readToEnd());
         RawSocketClient next = served.connect();
         next.send("PING\r\n*2\r\n$4\r\nECHO\r\n$60000000\r\n" + "x".repeat(1 << 20))

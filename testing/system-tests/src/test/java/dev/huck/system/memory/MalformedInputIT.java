@@ -50,7 +50,8 @@ class MalformedInputIT {
     private static final long MAX_GROWTH_BYTES = 32L << 20;
     private static final int CLIENTS = 3_000;
     private static final String BUSY =
-            "-BUSY partially received commands use too much memory (--memory-budget); try again later\r\n";
+            "-BUSY partially received commands use too much memory (--memory-budget); try again later."
+                    + " If one long command always fails, raise the budget and the heap\r\n";
 
     private NodeProcess node;
     private WellBehavedClient wellBehavedClient;

@@ -293,7 +293,8 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
         connection.info().partialCommandBytes(held);
         if (!fits) {
             log.warn("closing client {}: partially received commands use too much memory", connection.remote());
-            end("BUSY partially received commands use too much memory (--memory-budget); try again later");
+            end("BUSY partially received commands use too much memory (--memory-budget); try again later."
+                    + " If one long command always fails, raise the budget and the heap");
         }
         return fits;
     }
