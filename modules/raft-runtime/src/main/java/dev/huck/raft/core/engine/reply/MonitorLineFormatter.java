@@ -1,6 +1,7 @@
 package dev.huck.raft.core.engine.reply;
 
 import dev.huck.raft.api.Command;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
@@ -29,9 +30,9 @@ public final class MonitorLineFormatter {
                 .append(' ')
                 .append(remote)
                 .append("] ");
-        quote(command.typedName().getBytes(StandardCharsets.UTF_8), line);
+        quote(ByteBuffer.wrap(command.typedName().getBytes(StandardCharsets.UTF_8)), line);
         for (int i = 0; i < command.count(); i++) {
-            quote(isCredential(command, i) ? REDACTED : command.bytes(i), line.append(' '));
+            quote(isCredential(command, i) ? ByteBuffer.wrap(REDACTED) : command.buffer(i), line.append(' '));
         }
         return line.toString();
     }
@@ -42,10 +43,10 @@ public final class MonitorLineFormatter {
                 || (command.name().equals("hello") && argument > 0 && !(argument == 1 && command.is(1, "auth")));
     }
 
-    private static void quote(byte[] bytes, StringBuilder to) {
+    private static void quote(ByteBuffer bytes, StringBuilder to) {
         to.append('"');
-        for (int i = 0; i < Math.min(bytes.length, MAX_ARGUMENT_BYTES); i++) {
-            byte each = bytes[i];
+        for (int i = 0; i < Math.min(bytes.limit(), MAX_ARGUMENT_BYTES); i++) {
+            byte each = bytes.get(i);
             switch (each) {
                 case '\\', '"' -> to.append('\\').append((char) each);
                 case '\n' -> to.append("\\n");
@@ -62,8 +63,8 @@ public final class MonitorLineFormatter {
                 }
             }
         }
-        if (bytes.length > MAX_ARGUMENT_BYTES) {
-            to.append("... (").append(bytes.length - MAX_ARGUMENT_BYTES).append(" more bytes)");
+        if (bytes.limit() > MAX_ARGUMENT_BYTES) {
+            to.append("... (").append(bytes.limit() - MAX_ARGUMENT_BYTES).append(" more bytes)");
         }
         to.append('"');
     }

@@ -78,13 +78,14 @@ public final class SlowLog {
         int all = command.count() + 1;
         int shown = all > MAX_ARGUMENTS ? MAX_ARGUMENTS - 1 : all;
         for (int i = 0; i < shown - 1; i++) {
-            byte[] word = command.bytes(i);
-            int more = word.length - MAX_ARGUMENT_BYTES;
+            // A copy of a whole argument may not fit into the heap.
+            byte[] word = new byte[Math.min(command.length(i), MAX_ARGUMENT_BYTES)];
+            command.buffer(i).get(word);
+            int more = command.length(i) - word.length;
             words.add(
-                    more <= 0
+                    more == 0
                             ? word
-                            : text(new String(word, 0, MAX_ARGUMENT_BYTES, StandardCharsets.UTF_8) + "... (" + more
-                                    + " more bytes)"));
+                            : text(new String(word, StandardCharsets.UTF_8) + "... (" + more + " more bytes)"));
         }
         if (shown < all) {
             words.add(text("... (" + (all - shown) + " more arguments)"));
