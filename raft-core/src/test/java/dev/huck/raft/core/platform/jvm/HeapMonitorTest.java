@@ -124,6 +124,33 @@ class HeapMonitorTest {
     }
 
     @Test
+    void longWriteIsRefusedOnlyForLiveDataThatCannotBeReclaimed() {
+        watch.add(group);
+        heap.alive = 50;
+        assertTrue(watch.hasRoomFor(10));
+        assertEquals(0, heap.collections);
+
+        heap.garbage = 30;
+        assertTrue(watch.hasRoomFor(10));
+
+        heap.alive = 70;
+        cache.cached = 20;
+        assertTrue(watch.hasRoomFor(10));
+        assertEquals(0, cache.cached);
+
+        heap.alive = 61;
+        assertFalse(watch.hasRoomFor(10));
+        int collections = heap.collections;
+        assertFalse(watch.hasRoomFor(10));
+        assertEquals(collections, heap.collections, "a client that retries at once causes no further collection");
+
+        heap.alive = 50;
+        heap.garbage = 11;
+        paused += SECOND;
+        assertTrue(watch.hasRoomFor(10));
+    }
+
+    @Test
     void liveDataMakesTheHeapCountAsFull() {
         heap.alive = 76;
         assertTrue(isFull());

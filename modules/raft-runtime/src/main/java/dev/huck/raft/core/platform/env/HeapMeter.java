@@ -9,6 +9,11 @@ public interface HeapMeter {
     /** @return the maximum size in bytes */
     long max();
 
+    /** @return the maximum size in bytes, together with the memory for short-lived objects */
+    default long maxWithYoungGeneration() {
+        return max();
+    }
+
     /** Runs a garbage collection, which may pause the process. */
     void collect();
 

@@ -59,12 +59,24 @@ public final class HeapMonitor {
     /** Reclaimed memory may be in use for another moment, and then needs a further collection. */
     private static final int MAX_RECLAIM_ROUNDS = 3;
 
+    /** A write is copied into its log entry and into the state, and the state machine may encode it once more. */
+    private static final int WRITE_COPIES = 3;
+
+    /** A shorter write fits with its copies into any heap that does not count as full. */
+    private static final int LONG_WRITE_PERCENT = 4;
+
+    private static final long MIN_LONG_WRITE_BYTES = 1 << 20;
+
+    /** The usage that the copies of a long write may reach. */
+    private static final int LONG_WRITE_PEAK_PERCENT = 90;
+
     /** The keys are weak, so that a stopped group needs no call. */
     private final Set<Supplier<Machine>> groups = Collections.newSetFromMap(new WeakHashMap<>());
 
     private final HeapMeter heap;
     private final EventThread gcThread;
     private final LongSupplier clock;
+    private final long longWriteBytes;
 
     private volatile boolean full;
     private volatile boolean isUrgent;
@@ -79,6 +91,8 @@ public final class HeapMonitor {
     private volatile long lastGcNanos;
     /** The applied index at the time of the last garbage collection. */
     private long collectedIndex;
+    /** The time before which a long write starts no garbage collection, because the last one has not freed enough. */
+    private volatile long nextLongWriteGcAt;
 
     /**
      * Creates a monitor that assumes at first that the heap is not full.
@@ -90,7 +104,9 @@ public final class HeapMonitor {
         this.heap = heap;
         this.gcThread = gcThread;
         this.clock = clock;
+        this.longWriteBytes = Math.max(MIN_LONG_WRITE_BYTES, heap.max() / 100 * LONG_WRITE_PERCENT);
         this.collectedAt = clock.getAsLong();
+        this.nextLongWriteGcAt = collectedAt;
     }
 
     /** Adds a group whose reclaimable memory this monitor may free, for as long as the caller keeps the supplier. Thread-safe. */
@@ -125,6 +141,35 @@ public final class HeapMonitor {
             gcThread.execute(this::collect);
         }
         return full;
+    }
+
+    /** Whether a write of this length could exhaust a heap that does not count as full. Thread-safe. */
+    public boolean isLongWrite(int length) {
+        return length > longWriteBytes;
+    }
+
+    /**
+     * Whether the copies of a long write fit into the heap. If they fit only without the garbage, this method waits for a
+     * garbage collection, which the JVM would otherwise run during the write. Thread-safe.
+     */
+    public boolean hasRoomFor(int length) {
+        long limit = heap.maxWithYoungGeneration() / 100 * LONG_WRITE_PEAK_PERCENT - (long) WRITE_COPIES * length;
+        if (heap.used() <= limit) {
+            return true;
+        } else if (clock.getAsLong() - nextLongWriteGcAt < 0) {
+            return false;
+        }
+        for (int round = 0; ; round++) {
+            boolean hadReclaimableMemory = hasReclaimableMemory();
+            heap.collect();
+            if (heap.used() <= limit) {
+                return true;
+            } else if (round == MAX_RECLAIM_ROUNDS || !hadReclaimableMemory) {
+                nextLongWriteGcAt = clock.getAsLong() + BUSY_RECHECK_NANOS;
+                return false;
+            }
+            reclaimInAllGroups();
+        }
     }
 
     /** Checks the heap at short intervals, until no group has reclaimable memory. Thread-safe. */

@@ -40,6 +40,11 @@ final class JvmHeapMeter implements HeapMeter {
     }
 
     @Override
+    public long maxWithYoungGeneration() {
+        return Runtime.getRuntime().maxMemory();
+    }
+
+    @Override
     public void collect() {
         if (concurrent == null) {
             ManagementFactory.getMemoryMXBean().gc();

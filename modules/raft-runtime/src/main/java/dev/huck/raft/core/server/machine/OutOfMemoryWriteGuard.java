@@ -34,6 +34,10 @@ public final class OutOfMemoryWriteGuard {
     private static final String OUT_OF_MEMORY_IN_SESSION =
             "BUSY the heap is nearly full; nothing was done: delete something, then try again";
 
+    private static final String TOO_LONG =
+            "OOM this command is too long for the free part of the heap: send less at once, delete something, or start all"
+                    + " nodes with a larger heap (-Xmx)";
+
     private static final String DISK_FULL =
             "OOM command not allowed when the disk is nearly full: delete something, or give the nodes more disk space";
 
@@ -112,12 +116,18 @@ public final class OutOfMemoryWriteGuard {
     }
 
     /**
-     * Returns the error reply for a write; null if the write may be proposed. Thread-safe, and cheap while the heap and
+     * Returns the error reply for a write; null if the write may be proposed. Thread-safe, and cheap for a short write while the heap and
      * the disk are not full.
      */
     public @Nullable String rejectionFor(Command write) {
         if (heap != null && heap.wasFull() && proposes.getAsBoolean() && heap.isFull(applied)) {
             return ifGrowing(write, OUT_OF_MEMORY, OUT_OF_MEMORY_IN_SESSION);
+        }
+        if (heap != null && heap.isLongWrite(write.encodedLength()) && proposes.getAsBoolean()) {
+            String error = ifGrowing(write, TOO_LONG, OUT_OF_MEMORY_IN_SESSION);
+            if (error != null && !heap.hasRoomFor(write.encodedLength())) {
+                return error;
+            }
         }
         return disk.isDiskFull() && proposes.getAsBoolean() ? ifGrowing(write, DISK_FULL, DISK_FULL_IN_SESSION) : null;
     }
