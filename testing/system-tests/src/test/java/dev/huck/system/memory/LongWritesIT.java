@@ -32,9 +32,10 @@ class LongWritesIT {
             try (RespTestClient client = new RespTestClient(node.port())) {
                 assertEquals("OK", client.call("CONFIG", "SET", "slowlog-log-slower-than", 0));
                 int stored = 0;
-                Object reply;
-                while ("OK".equals(reply = client.call("SET", stored, value, "EX", 1000))) {
+                Object reply = client.call("SET", stored, value, "EX", 1000);
+                while ("OK".equals(reply)) {
                     stored++;
+                    reply = client.call("SET", stored, value, "EX", 1000);
                 }
                 assertTrue(String.valueOf(reply).contains("OOM this command is too long"), String.valueOf(reply));
                 assertTrue(stored >= 2, "only " + stored + " values fit");
