@@ -14,6 +14,7 @@ import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.core.node.RaftNode;
 import dev.huck.raft.core.platform.env.HeapMeter;
+import dev.huck.raft.core.platform.jvm.HeapMonitor.Room;
 import dev.huck.raft.core.server.machine.OutOfMemoryWriteGuard;
 import dev.huck.raft.core.testing.ManualEventThread;
 import dev.huck.raft.core.testing.NodeTestEnvironment;
@@ -127,27 +128,58 @@ class HeapMonitorTest {
     void longWriteIsRefusedOnlyForLiveDataThatCannotBeReclaimed() {
         watch.add(group);
         heap.alive = 50;
-        assertTrue(watch.hasRoomFor(10));
+        assertEquals(Room.ENOUGH, watch.roomFor(10));
         assertEquals(0, heap.collections);
 
         heap.garbage = 30;
-        assertTrue(watch.hasRoomFor(10));
+        assertEquals(Room.ENOUGH, watch.roomFor(10));
 
         heap.alive = 70;
         cache.cached = 20;
-        assertTrue(watch.hasRoomFor(10));
+        assertEquals(Room.ENOUGH, watch.roomFor(10));
         assertEquals(0, cache.cached);
 
         heap.alive = 61;
-        assertFalse(watch.hasRoomFor(10));
+        assertEquals(Room.TOO_LITTLE, watch.roomFor(10));
         int collections = heap.collections;
-        assertFalse(watch.hasRoomFor(10));
+        assertEquals(Room.TOO_LITTLE, watch.roomFor(10));
         assertEquals(collections, heap.collections, "a client that retries at once causes no further collection");
 
         heap.alive = 50;
         heap.garbage = 11;
         paused += SECOND;
-        assertTrue(watch.hasRoomFor(10));
+        assertEquals(Room.ENOUGH, watch.roomFor(10));
+    }
+
+    @Test
+    void longWriteNeverWaitsForAConcurrentCollection() {
+        heap.isConcurrent = true;
+        heap.alive = 40;
+        heap.garbage = 30;
+        assertEquals(Room.UNKNOWN, watch.roomFor(10));
+        assertEquals(Room.UNKNOWN, watch.roomFor(10));
+        assertEquals(0, heap.collections);
+        thread.run();
+        assertEquals(1, heap.collections);
+        assertEquals(Room.ENOUGH, watch.roomFor(10));
+
+        heap.alive = 55;
+        heap.garbage = 10;
+        assertEquals(Room.UNKNOWN, watch.roomFor(10));
+        thread.run();
+        heap.alive += 10;
+        assertEquals(
+                Room.TOO_LITTLE, watch.roomFor(10), "the retried write does not fit, so it must get a final answer");
+    }
+
+    @Test
+    void refusedLongWriteIsRetriedWithoutACollectionForLongerAfterASlowOne() {
+        heap.pause = SECOND;
+        heap.alive = 61;
+        assertEquals(Room.TOO_LITTLE, watch.roomFor(10));
+        paused += 10 * SECOND;
+        assertEquals(Room.TOO_LITTLE, watch.roomFor(10));
+        assertEquals(1, heap.collections);
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -24,6 +25,14 @@ import org.slf4j.Logger;
  * peers, and startup, which reads a snapshot and the log after it.
  */
 public final class HeapMonitor {
+    /** Whether the heap has room for a long write. */
+    public enum Room {
+        ENOUGH,
+        TOO_LITTLE,
+        /** There may be room after the next garbage collection. */
+        UNKNOWN
+    }
+
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     private static final long IDLE_RECHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -62,9 +71,10 @@ public final class HeapMonitor {
     /** A write is copied into its log entry and into the state, and the state machine may encode it once more. */
     private static final int WRITE_COPIES = 3;
 
-    /** A shorter write fits with its copies into any heap that does not count as full. */
+    /** The copies of a shorter write fit into the part of the heap that is left for commands in progress. */
     private static final int LONG_WRITE_PERCENT = 4;
 
+    /** Shorter forwarded writes are checked on the Raft thread, which must not run a garbage collection. */
     private static final long MIN_LONG_WRITE_BYTES = 1 << 20;
 
     /** The usage that the copies of a long write may reach. */
@@ -93,6 +103,9 @@ public final class HeapMonitor {
     private long collectedIndex;
     /** The time before which a long write starts no garbage collection, because the last one has not freed enough. */
     private volatile long nextLongWriteGcAt;
+
+    private volatile long usedAfterLongWriteGc;
+    private final AtomicBoolean isCollectingForLongWrite = new AtomicBoolean();
 
     /**
      * Creates a monitor that assumes at first that the heap is not full.
@@ -129,8 +142,7 @@ public final class HeapMonitor {
             isUrgent = heap.collectsConcurrently() && isTooFullToWait();
             return wasFull();
         }
-        long interval =
-                (heap.collectsConcurrently() ? CONCURRENT_GC_INTERVAL_FACTOR : GC_INTERVAL_FACTOR) * lastGcNanos;
+        long interval = gcIntervalAfter(lastGcNanos);
         long since = clock.getAsLong() - collectedAt;
         boolean due = full
                 ? since > Math.max(applied != collectedIndex ? BUSY_RECHECK_NANOS : IDLE_RECHECK_NANOS, interval)
@@ -149,27 +161,51 @@ public final class HeapMonitor {
     }
 
     /**
-     * Whether the copies of a long write fit into the heap. If they fit only without the garbage, this method waits for a
-     * garbage collection, which the JVM would otherwise run during the write. Thread-safe.
+     * Tells whether the copies of a long write fit into the heap, and collects the garbage if they do not. The caller
+     * waits only for a collection that pauses every thread anyway, because it may be the thread that receives Raft's
+     * messages. Thread-safe.
      */
-    public boolean hasRoomFor(int length) {
+    public Room roomFor(int length) {
         long limit = heap.maxWithYoungGeneration() / 100 * LONG_WRITE_PEAK_PERCENT - (long) WRITE_COPIES * length;
         if (heap.used() <= limit) {
-            return true;
-        } else if (clock.getAsLong() - nextLongWriteGcAt < 0) {
-            return false;
+            return Room.ENOUGH;
         }
+        if (clock.getAsLong() - nextLongWriteGcAt >= 0) {
+            if (!heap.collectsConcurrently()) {
+                return collectDownTo(limit) ? Room.ENOUGH : Room.TOO_LITTLE;
+            } else if (isCollectingForLongWrite.compareAndSet(false, true)) {
+                gcThread.execute(() -> {
+                    // The refused write is garbage by now, and takes its memory again when it is retried.
+                    collectDownTo(limit - length);
+                    isCollectingForLongWrite.set(false);
+                });
+            }
+        }
+        return usedAfterLongWriteGc > limit - length ? Room.TOO_LITTLE : Room.UNKNOWN;
+    }
+
+    /** Collects garbage and reclaims memory, and returns whether the usage has fallen to the limit. */
+    private boolean collectDownTo(long limit) {
+        long began = clock.getAsLong();
         for (int round = 0; ; round++) {
             boolean hadReclaimableMemory = hasReclaimableMemory();
             heap.collect();
-            if (heap.used() <= limit) {
+            long used = heap.used();
+            if (used <= limit) {
+                usedAfterLongWriteGc = used;
                 return true;
             } else if (round == MAX_RECLAIM_ROUNDS || !hadReclaimableMemory) {
-                nextLongWriteGcAt = clock.getAsLong() + BUSY_RECHECK_NANOS;
+                usedAfterLongWriteGc = used;
+                long now = clock.getAsLong();
+                nextLongWriteGcAt = now + Math.max(BUSY_RECHECK_NANOS, gcIntervalAfter(now - began));
                 return false;
             }
             reclaimInAllGroups();
         }
+    }
+
+    private long gcIntervalAfter(long gcNanos) {
+        return (heap.collectsConcurrently() ? CONCURRENT_GC_INTERVAL_FACTOR : GC_INTERVAL_FACTOR) * gcNanos;
     }
 
     /** Checks the heap at short intervals, until no group has reclaimable memory. Thread-safe. */

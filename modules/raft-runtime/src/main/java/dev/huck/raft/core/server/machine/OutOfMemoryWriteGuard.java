@@ -38,6 +38,13 @@ public final class OutOfMemoryWriteGuard {
             "OOM this command is too long for the free part of the heap: send less at once, delete something, or start all"
                     + " nodes with a larger heap (-Xmx)";
 
+    private static final String TOO_LONG_IN_SESSION =
+            "BUSY this command is too long for the free part of the heap; nothing was done: send less at once, or delete"
+                    + " something";
+
+    private static final String COLLECTING =
+            "BUSY this long command needs a garbage collection first; nothing was done: try again, or send less at once";
+
     private static final String DISK_FULL =
             "OOM command not allowed when the disk is nearly full: delete something, or give the nodes more disk space";
 
@@ -124,9 +131,10 @@ public final class OutOfMemoryWriteGuard {
             return ifGrowing(write, OUT_OF_MEMORY, OUT_OF_MEMORY_IN_SESSION);
         }
         if (heap != null && heap.isLongWrite(write.encodedLength()) && proposes.getAsBoolean()) {
-            String error = ifGrowing(write, TOO_LONG, OUT_OF_MEMORY_IN_SESSION);
-            if (error != null && !heap.hasRoomFor(write.encodedLength())) {
-                return error;
+            String error = ifGrowing(write, TOO_LONG, TOO_LONG_IN_SESSION);
+            HeapMonitor.Room room = error == null ? HeapMonitor.Room.ENOUGH : heap.roomFor(write.encodedLength());
+            if (room != HeapMonitor.Room.ENOUGH) {
+                return room == HeapMonitor.Room.UNKNOWN ? COLLECTING : error;
             }
         }
         return disk.isDiskFull() && proposes.getAsBoolean() ? ifGrowing(write, DISK_FULL, DISK_FULL_IN_SESSION) : null;
