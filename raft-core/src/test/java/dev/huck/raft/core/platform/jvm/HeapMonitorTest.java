@@ -167,7 +167,7 @@ class HeapMonitorTest {
         heap.garbage = 10;
         assertEquals(Room.UNKNOWN, watch.roomFor(10));
         thread.run();
-        heap.alive += 10;
+        heap.alive = 65;
         assertEquals(
                 Room.TOO_LITTLE, watch.roomFor(10), "the retried write does not fit, so it must get a final answer");
     }
