@@ -183,10 +183,14 @@ final class NodeIdentityFile implements GroupIdentity {
                         + origin.name().toLowerCase(Locale.ROOT) + "\n" + (hasGroups ? GROUPS_LINE + "\n" : ""));
     }
 
-    /** Replaces a file atomically and durably. */
     static void replace(Path file, String text) throws IOException {
+        replace(file, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Replaces a file atomically and durably. */
+    static void replace(Path file, byte[] content) throws IOException {
         Path next = file.resolveSibling(file.getFileName() + ".tmp");
-        Files.writeString(next, text, CREATE, TRUNCATE_EXISTING, SYNC);
+        Files.write(next, content, CREATE, TRUNCATE_EXISTING, SYNC);
         LogDirectory.flushDriveCache(next);
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         LogDirectory.sync(file.resolveSibling("."));

@@ -22,14 +22,26 @@ final class RatisInternals {
         }
     }
 
-    static void setField(Object owner, String name, Object value) {
+    static Object getField(Object owner, String name) {
         try {
-            Field field = owner.getClass().getDeclaredField(name);
-            field.setAccessible(true);
-            field.set(owner, value);
+            return field(owner, name).get(owner);
         } catch (ReflectiveOperationException e) {
             throw failure(name, e);
         }
+    }
+
+    static void setField(Object owner, String name, Object value) {
+        try {
+            field(owner, name).set(owner, value);
+        } catch (ReflectiveOperationException e) {
+            throw failure(name, e);
+        }
+    }
+
+    private static Field field(Object owner, String name) throws NoSuchFieldException {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
     }
 
     private static IllegalStateException failure(String name, ReflectiveOperationException cause) {

@@ -5,7 +5,9 @@ import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.apache.ratis.conf.RaftProperties;
@@ -14,6 +16,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageImpl;
 import org.jspecify.annotations.Nullable;
 
 /** Checks at startup that Ratis's log continues the state. Ratis itself would start with a gap, and never recover. */
@@ -42,6 +45,25 @@ final class RatisLogRecovery {
             for (LogSegmentPath segment : segments) {
                 Files.delete(segment.getPath());
             }
+        }
+    }
+
+    /**
+     * Refuses an unreadable file of the configuration, unless the log holds a configuration. Ratis would fall back to the
+     * members of its first start, so the founder of a cluster would elect itself alone.
+     */
+    static void requireMembers(RaftStorage storage, RaftProperties properties) throws IOException {
+        Path file = storage.getStorageDir().getCurrentDir().toPath().resolve(RatisMetadataFiles.CONFIGURATION);
+        if (Files.notExists(file) || ((RaftStorageImpl) storage).readRaftConfiguration() != null) {
+            return;
+        }
+        AtomicBoolean isLogged = new AtomicBoolean();
+        for (LogSegmentPath segment : LogSegmentPath.getLogSegmentPaths(storage)) {
+            read(segment, storage, properties, entry -> isLogged.compareAndSet(false, entry.hasConfigurationEntry()));
+        }
+        if (!isLogged.get()) {
+            throw new IOException(file + " is damaged, and the log does not name the members: remove this member,"
+                    + " empty its directory, and let it join again");
         }
     }
 

@@ -59,6 +59,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
     private volatile boolean isOnDisk;
     private volatile long minTerm;
     private volatile @Nullable RaftStorage storage;
+    private volatile @Nullable RatisMetadataFiles metadataFiles;
     private @Nullable ReplicatedMachine machine;
     private volatile @Nullable OnDemandSnapshots onDemandSnapshots;
     /** The last entry that was passed to the state machine. Guarded by the lock. */
@@ -166,11 +167,13 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
         super.initialize(server, group, storage);
         this.storage = storage;
+        metadataFiles = RatisMetadataFiles.install(storage, events::failed);
         if (minTerm > 0 && storage.getMetadataFile().getMetadata().getTerm() < minTerm) {
             storage.getMetadataFile().persist(RaftStorageMetadata.valueOf(minTerm, null));
         }
         snapshots.init(storage);
         RatisLogRecovery.alignWithState(storage, server.getProperties(), newestSnapshotIndex());
+        RatisLogRecovery.requireMembers(storage, server.getProperties());
         events.onStarting(RatisLogRecovery.lastConfiguration(storage, server.getProperties(), newestSnapshotIndex()));
         SnapshotStore.SnapshotInfo newest = files.newest();
         if (newest != null) {
@@ -354,6 +357,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto members) {
+        requireWired(metadataFiles).ensureStored(term, index, members);
         Stream.of(members.getPeersList(), members.getOldPeersList(), members.getListenersList())
                 .flatMap(List::stream)
                 .forEach(peer -> pastMembers.add(RaftPeerId.valueOf(peer.getId())));

@@ -55,8 +55,8 @@ record ReplicaIdentityFile(RatisMemberId name, UUID cluster, JoinMode origin) im
     /** Ratis keeps term and vote in {@code raft-meta}, and writes {@code raft-meta.conf} once it has applied an entry. */
     private boolean hasLog(Path folder) throws IOException {
         Path current = currentFolder(folder);
-        return Files.exists(current.resolve("raft-meta"))
-                && (Files.notExists(current.resolve("raft-meta.conf"))
+        return Files.exists(current.resolve(RatisMetadataFiles.TERM_AND_VOTE))
+                && (Files.notExists(current.resolve(RatisMetadataFiles.CONFIGURATION))
                         || hasFile(current, "log_")
                         || hasFile(current.resolveSibling(RaftStorageDirectory.STATE_MACHINE_DIR_NAME), "")
                         || hasFile(folder.resolve("snapshots"), "")

@@ -70,10 +70,40 @@ class DiskFullIT {
         check(Layout.ONE_GROUP, Engine.HUCK, 1, "--backend", backend);
     }
 
-    private void check(Layout layout, Engine engine, int size, String... options) throws Exception {
-        for (int i = 1; i <= size; i++) {
-            mountDisk(folder.resolve("node" + i).resolve("data"));
+    @Test
+    @Tag("long")
+    void electionOnFullDisksKeepsTheTermAndVoteOfRatis() throws Exception {
+        mountDisks(3);
+        try (ClusterProcesses cluster =
+                Layout.ONE_GROUP.cluster(Engine.RATIS, folder).grow(3)) {
+            NodeProcess leader = cluster.awaitLeader();
+            try (RespTestClient client = Layout.ONE_GROUP.connect(leader)) {
+                assertEquals("OK", call(client, "SET", "k", "v"));
+            }
+            fillDisks();
+            leader.kill();
+            Await.until("a node that can't store its vote exits", () -> {
+                fillDisks();
+                return cluster.alive().size() < 2;
+            });
+            for (NodeProcess node : cluster.others(leader)) {
+                if (node.isAlive()) {
+                    node.kill();
+                } else {
+                    assertExitedWithClearMessage(node, Engine.RATIS);
+                }
+            }
+            for (NodeProcess node : cluster.nodes()) {
+                node.start();
+            }
+            try (RespTestClient client = Layout.ONE_GROUP.connect(cluster.awaitLeader())) {
+                assertEquals("v", call(client, "GET", "k"));
+            }
         }
+    }
+
+    private void check(Layout layout, Engine engine, int size, String... options) throws Exception {
+        mountDisks(size);
         try (ClusterProcesses cluster = layout.cluster(engine, folder, options).grow(size)) {
             layout.awaitGroups(cluster);
             NodeProcess first = cluster.nodes().get(0);
@@ -120,6 +150,12 @@ class DiskFullIT {
 
     private static boolean isReportedFull(NodeProcess node) throws Exception {
         return String.valueOf(node.ask("RAFT", "HEALTH")).contains("is so full that");
+    }
+
+    private void mountDisks(int count) throws Exception {
+        for (int i = 1; i <= count; i++) {
+            mountDisk(folder.resolve("node" + i).resolve("data"));
+        }
     }
 
     private void mountDisk(Path at) throws Exception {

@@ -1,0 +1,111 @@
+package dev.huck.engine.ratis;
+
+import static dev.huck.engine.ratis.RatisTestNodes.sendCommand;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Node;
+import dev.huck.raft.api.Options;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.util.SizeInBytes;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A folder with the name of the temporary file makes a write fail. {@code DiskFullIT} fills real disks. */
+@Tag("ci")
+class RatisMetadataFilesTest {
+    @TempDir
+    Path folder;
+
+    @Test
+    void failedWriteIsReportedAndRatisReadsThePreviousVote() throws IOException {
+        RaftStorageMetadata vote = RaftStorageMetadata.valueOf(7, RaftPeerId.valueOf("1@[::1]:7481 \\ Zürich=#"));
+        List<IOException> failures = new ArrayList<>();
+        try (RaftStorage storage = openStorage()) {
+            RatisMetadataFiles.install(storage, failures::add);
+            storage.getMetadataFile().persist(vote);
+            Files.createDirectory(find("current").resolve("raft-meta.tmp"));
+
+            IOException failure = assertThrows(
+                    IOException.class, () -> storage.getMetadataFile().persist(RaftStorageMetadata.valueOf(8, null)));
+            assertEquals(List.of(failure), failures);
+            assertEquals(vote, storage.getMetadataFile().getMetadata());
+        }
+        try (RaftStorage storage = openStorage()) {
+            assertEquals(vote, storage.getMetadataFile().getMetadata());
+        }
+    }
+
+    @Test
+    @Timeout(100)
+    void nodeThatCannotStoreItsConfigurationStopsAndFindsItInTheLog() throws Exception {
+        Options options = RatisTestNodes.options(folder).build();
+        try (Node node = open(options)) {
+            sendCommand(node, "add");
+        }
+        Path blocker = Files.createDirectory(find("current").resolve("raft-meta.conf.tmp"));
+        HuckException failure = assertThrows(HuckException.class, () -> {
+            try (Node node = Node.open(options, RatisNodeTest.CounterState::machine)) {
+                node.awaitClose();
+            }
+        });
+        assertTrue(failure.getMessage().contains("raft-meta.conf"), failure::toString);
+
+        Files.delete(blocker);
+        Files.write(find("raft-meta.conf"), new byte[0]);
+        try (Node node = open(options)) {
+            assertEquals(1, sendCommand(node, "count"));
+        }
+    }
+
+    @Test
+    void emptyConfigurationWithoutALogIsRefused() throws Exception {
+        Options options = RatisTestNodes.options(folder).build();
+        try (Node node = open(options)) {
+            sendCommand(node, "add");
+            node.snapshot().toCompletableFuture().join();
+        }
+        Files.write(find("raft-meta.conf"), new byte[0]);
+        Files.delete(find("log_inprogress_0"));
+
+        HuckException refusal = assertThrows(
+                HuckException.StartFailed.class, () -> open(options).close());
+        assertTrue(refusal.getMessage().contains("the log does not name the members"), refusal::toString);
+    }
+
+    private static Node open(Options options) throws InterruptedException {
+        Node node = Node.open(options, RatisNodeTest.CounterState::machine);
+        assertTrue(node.awaitLeader(RatisTestNodes.TIMEOUT).isPresent());
+        return node;
+    }
+
+    private RaftStorage openStorage() throws IOException {
+        RaftStorage storage = RaftStorage.newBuilder()
+                .setDirectory(folder.toFile())
+                .setOption(RaftStorage.StartupOption.RECOVER)
+                .setLogCorruptionPolicy(RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION)
+                .setStorageFreeSpaceMin(SizeInBytes.ZERO)
+                .build();
+        storage.initialize();
+        return storage;
+    }
+
+    private Path find(String name) throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.filter(file -> file.endsWith(name)).findAny().orElseThrow();
+        }
+    }
+}
