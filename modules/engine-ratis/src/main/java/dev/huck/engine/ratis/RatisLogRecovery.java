@@ -16,7 +16,6 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.server.storage.RaftStorageImpl;
 import org.jspecify.annotations.Nullable;
 
 /** Checks at startup that Ratis's log continues the state. Ratis itself would start with a gap, and never recover. */
@@ -49,12 +48,12 @@ final class RatisLogRecovery {
     }
 
     /**
-     * Refuses an unreadable file of the configuration, unless the log holds a configuration. Ratis would fall back to the
+     * Refuses an unreadable configuration that had no copy, unless the log holds a configuration. Ratis would fall back to the
      * members of its first start, so the founder of a cluster would elect itself alone.
      */
     static void requireMembers(RaftStorage storage, RaftProperties properties) throws IOException {
         Path file = storage.getStorageDir().getCurrentDir().toPath().resolve(RatisMetadataFiles.CONFIGURATION);
-        if (Files.notExists(file) || ((RaftStorageImpl) storage).readRaftConfiguration() != null) {
+        if (!RatisMetadataFiles.isDamaged(file)) {
             return;
         }
         AtomicBoolean isLogged = new AtomicBoolean();

@@ -2,27 +2,30 @@ package dev.huck.engine.ratis;
 
 import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
-import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Properties;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
 /**
- * Writes the files in which Ratis keeps its term, its vote and its last configuration, in Ratis's formats. After a failed
- * write, Ratis 3.3.0 moves the empty temporary file into place and keeps running. Here a failed write stops the replica.
+ * Protects the files in which Ratis keeps its term, its vote and its last configuration. After a failed write, Ratis 3.3.0
+ * moves the empty temporary file into place and keeps running. So Huck writes term and vote itself, and keeps a copy of
+ * the configuration. A failed write of either stops the replica.
  */
 final class RatisMetadataFiles implements RaftStorageMetadataFile {
     static final String TERM_AND_VOTE = "raft-meta";
     static final String CONFIGURATION = "raft-meta.conf";
+    private static final String CONFIGURATION_COPY = "raft-meta.conf.copy";
 
     private final Path folder;
     private final Consumer<IOException> onFailure;
@@ -34,7 +37,11 @@ final class RatisMetadataFiles implements RaftStorageMetadataFile {
         this.metadata = storage.getMetadataFile().getMetadata();
     }
 
-    /** Replaces the storage's own writer of term and vote. Called before Ratis opens the log. */
+    /**
+     * Replaces the storage's own writer of term and vote. Called before Ratis opens the log.
+     *
+     * @param onFailure receives a failed write of term and vote, after which Ratis would keep running
+     */
     @SuppressWarnings("unchecked") // Ratis reads the reference only as a RaftStorageMetadataFile.
     static RatisMetadataFiles install(RaftStorage storage, Consumer<IOException> onFailure) throws IOException {
         RatisMetadataFiles files = new RatisMetadataFiles(storage, onFailure);
@@ -61,37 +68,54 @@ final class RatisMetadataFiles implements RaftStorageMetadataFile {
         try {
             NodeIdentityFile.replace(folder.resolve(TERM_AND_VOTE), text.toString());
         } catch (IOException e) {
-            throw report(e);
+            onFailure.accept(e);
+            throw e;
         }
         metadata = next;
     }
 
-    /**
-     * Writes a configuration that Ratis has failed to write. If that fails too, the exception keeps the entry from being
-     * applied, so the entry stays in the log for the next start.
-     */
-    void ensureStored(long term, long index, RaftConfigurationProto members) {
-        Path file = folder.resolve(CONFIGURATION);
+    /** Copies the configuration that Ratis has just tried to write. */
+    synchronized void copyConfiguration(long term, long index, RaftConfigurationProto members) throws IOException {
+        Path copy = folder.resolve(CONFIGURATION_COPY);
         byte[] bytes = LogEntryProto.newBuilder()
                 .setTerm(term)
                 .setIndex(index)
                 .setConfigurationEntry(members)
                 .build()
                 .toByteArray();
-        try {
-            if (Files.notExists(file) || !Arrays.equals(bytes, Files.readAllBytes(file))) {
-                NodeIdentityFile.replace(file, bytes);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(report(e));
+        if (Files.notExists(copy) || !Arrays.equals(bytes, Files.readAllBytes(copy))) {
+            NodeIdentityFile.replace(copy, bytes);
         }
     }
 
-    private IOException report(IOException failure) {
-        // Ratis interrupts the threads of a role that has ended, which is no failure of the disk.
-        if (!(failure instanceof ClosedByInterruptException)) {
-            onFailure.accept(failure);
+    /**
+     * Replaces an unreadable configuration with its copy. Called before Ratis starts. If the copy is older, the replica has
+     * stopped before it applied the newer configuration, which is therefore still in the log or comes from the leader.
+     *
+     * @param data the folder of a node or of a replica
+     */
+    static void recoverConfiguration(Path data, UUID cluster) throws IOException {
+        Path folder = currentFolder(data, cluster);
+        Path copy = folder.resolve(CONFIGURATION_COPY);
+        if (Files.exists(copy) && isDamaged(folder.resolve(CONFIGURATION))) {
+            NodeIdentityFile.replace(folder.resolve(CONFIGURATION), Files.readAllBytes(copy));
         }
-        return failure;
+    }
+
+    /** Whether a configuration's file exists, but holds no configuration. */
+    static boolean isDamaged(Path file) throws IOException {
+        try {
+            return Files.exists(file)
+                    && !LogEntryProto.parseFrom(Files.readAllBytes(file)).hasConfigurationEntry();
+        } catch (InvalidProtocolBufferException e) {
+            return true;
+        }
+    }
+
+    /** Returns the folder with these files and the log's segments. */
+    static Path currentFolder(Path data, UUID cluster) {
+        return data.resolve(RatisServer.LOG_FOLDER)
+                .resolve(cluster.toString())
+                .resolve(RaftStorageDirectory.CURRENT_DIR_NAME);
     }
 }

@@ -357,7 +357,13 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto members) {
-        requireWired(metadataFiles).ensureStored(term, index, members);
+        try {
+            requireWired(metadataFiles).copyConfiguration(term, index, members);
+        } catch (IOException e) {
+            events.failed(e);
+            // A snapshot after this entry would purge it from the log. An exception could keep Ratis from closing.
+            stopDelivery();
+        }
         Stream.of(members.getPeersList(), members.getOldPeersList(), members.getListenersList())
                 .flatMap(List::stream)
                 .forEach(peer -> pastMembers.add(RaftPeerId.valueOf(peer.getId())));

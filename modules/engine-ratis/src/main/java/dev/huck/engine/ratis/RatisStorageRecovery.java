@@ -76,6 +76,7 @@ record RatisStorageRecovery(EngineResources resources) {
     private void recoverState(SnapshotStore snapshots, boolean isEmpty, @Nullable UUID cluster) throws IOException {
         resources.recoverState(snapshots, isEmpty);
         if (cluster != null) {
+            RatisMetadataFiles.recoverConfiguration(resources.options().directory(), cluster);
             new RatisSnapshotStorage(snapshots, resources.options().directory()).resumeImport(cluster);
         }
     }

@@ -54,7 +54,7 @@ record ReplicaIdentityFile(RatisMemberId name, UUID cluster, JoinMode origin) im
 
     /** Ratis keeps term and vote in {@code raft-meta}, and writes {@code raft-meta.conf} once it has applied an entry. */
     private boolean hasLog(Path folder) throws IOException {
-        Path current = currentFolder(folder);
+        Path current = RatisMetadataFiles.currentFolder(folder, cluster);
         return Files.exists(current.resolve(RatisMetadataFiles.TERM_AND_VOTE))
                 && (Files.notExists(current.resolve(RatisMetadataFiles.CONFIGURATION))
                         || hasFile(current, "log_")
@@ -72,15 +72,9 @@ record ReplicaIdentityFile(RatisMemberId name, UUID cluster, JoinMode origin) im
         }
     }
 
-    private Path currentFolder(Path folder) {
-        return folder.resolve(RatisServer.LOG_FOLDER)
-                .resolve(cluster.toString())
-                .resolve(RaftStorageDirectory.CURRENT_DIR_NAME);
-    }
-
     /** Syncs the folders that Ratis has created, and then writes the file durably. */
     void write(Path folder) throws IOException {
-        Path current = currentFolder(folder);
+        Path current = RatisMetadataFiles.currentFolder(folder, cluster);
         LogDirectory.sync(current);
         LogDirectory.sync(current.resolveSibling("."));
         LogDirectory.sync(folder.resolve(RatisServer.LOG_FOLDER));

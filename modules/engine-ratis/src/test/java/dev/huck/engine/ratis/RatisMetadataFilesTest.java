@@ -51,12 +51,12 @@ class RatisMetadataFilesTest {
 
     @Test
     @Timeout(100)
-    void nodeThatCannotStoreItsConfigurationStopsAndFindsItInTheLog() throws Exception {
+    void nodeThatCannotStoreItsConfigurationStopsAndStartsAgain() throws Exception {
         Options options = RatisTestNodes.options(folder).build();
         try (Node node = open(options)) {
             sendCommand(node, "add");
         }
-        Path blocker = Files.createDirectory(find("current").resolve("raft-meta.conf.tmp"));
+        Path blocker = Files.createDirectory(find("current").resolve("raft-meta.conf.copy.tmp"));
         HuckException failure = assertThrows(HuckException.class, () -> {
             try (Node node = Node.open(options, RatisNodeTest.CounterState::machine)) {
                 node.awaitClose();
@@ -72,18 +72,36 @@ class RatisMetadataFilesTest {
     }
 
     @Test
-    void emptyConfigurationWithoutALogIsRefused() throws Exception {
+    void emptyConfigurationIsTakenFromItsCopyOrTheLogOrIsRefused() throws Exception {
         Options options = RatisTestNodes.options(folder).build();
         try (Node node = open(options)) {
             sendCommand(node, "add");
             node.snapshot().toCompletableFuture().join();
         }
-        Files.write(find("raft-meta.conf"), new byte[0]);
-        Files.delete(find("log_inprogress_0"));
+        for (String lost : List.of("raft-meta.conf.copy", "log_")) {
+            emptyConfigurationAndDelete(lost);
+            try (Node node = open(options)) {
+                assertEquals(1, sendCommand(node, "count"));
+                node.snapshot().toCompletableFuture().join();
+            }
+        }
+        emptyConfigurationAndDelete("raft-meta.conf.copy");
+        emptyConfigurationAndDelete("log_");
 
         HuckException refusal = assertThrows(
                 HuckException.StartFailed.class, () -> open(options).close());
         assertTrue(refusal.getMessage().contains("the log does not name the members"), refusal::toString);
+    }
+
+    private void emptyConfigurationAndDelete(String prefix) throws IOException {
+        Files.write(find("raft-meta.conf"), new byte[0]);
+        try (Stream<Path> files = Files.list(find("current"))) {
+            for (Path file : files.toList()) {
+                if (file.getFileName().toString().startsWith(prefix)) {
+                    Files.delete(file);
+                }
+            }
+        }
     }
 
     private static Node open(Options options) throws InterruptedException {
