@@ -38,6 +38,7 @@ class HeapMonitorTest {
         private int collections;
         private long pause;
         private boolean isConcurrent;
+        private long size = 100;
 
         @Override
         public boolean collectsConcurrently() {
@@ -51,7 +52,7 @@ class HeapMonitorTest {
 
         @Override
         public long max() {
-            return 100;
+            return size;
         }
 
         @Override
@@ -170,6 +171,43 @@ class HeapMonitorTest {
         heap.alive = 65;
         assertEquals(
                 Room.TOO_LITTLE, watch.roomFor(10), "the retried write does not fit, so it must get a final answer");
+    }
+
+    @Test
+    void oldMeasurementCausesNoFinalRefusal() {
+        heap.isConcurrent = true;
+        heap.alive = 65;
+        assertEquals(Room.UNKNOWN, watch.roomFor(10));
+        thread.run();
+        assertEquals(Room.TOO_LITTLE, watch.roomFor(10));
+
+        heap.alive = 5;
+        heap.garbage = 60;
+        paused += 60 * SECOND;
+        assertEquals(Room.UNKNOWN, watch.roomFor(10));
+    }
+
+    @Test
+    void retryThatItsOwnGarbageKeepsFromFittingGetsAFinalRefusal() {
+        heap.isConcurrent = true;
+        heap.alive = 48;
+        heap.garbage = 15;
+        assertEquals(Room.UNKNOWN, watch.roomFor(10));
+        thread.run();
+        heap.garbage = 15;
+        assertEquals(Room.TOO_LITTLE, watch.roomFor(10));
+    }
+
+    @Test
+    void longWriteAfterAnAcceptedOneGetsANewMeasurement() {
+        heap.isConcurrent = true;
+        heap.alive = 55;
+        heap.garbage = 10;
+        assertEquals(Room.UNKNOWN, watch.roomFor(10));
+        thread.run();
+        assertEquals(Room.ENOUGH, watch.roomFor(10));
+        heap.garbage = 30;
+        assertEquals(Room.UNKNOWN, watch.roomFor(10));
     }
 
     @Test
@@ -313,7 +351,7 @@ class HeapMonitorTest {
             table = CommandTable.builder()
                     .write(
                             "put",
-                            arity(0),
+                            arity(0, 1),
                             (context, command, reply) -> reply.ok(),
                             spec -> declaresFlags ? spec.flags("denyoom") : spec)
                     .write(
@@ -368,7 +406,7 @@ class HeapMonitorTest {
                 .join();
     }
 
-    private RaftNode open(boolean declaresFlags) throws InterruptedException {
+    private RaftNode openWithFreeHeap(boolean declaresFlags) throws InterruptedException {
         NodeTestEnvironment world = new NodeTestEnvironment(store -> store) {
             @Override
             public Optional<HeapMeter> heap() {
@@ -380,6 +418,11 @@ class HeapMonitorTest {
                 Options.builder().address("127.0.0.1:1").build(),
                 () -> new FlaggedCommandsMachine(declaresFlags));
         await(() -> ask(node, "put").equals(OK));
+        return node;
+    }
+
+    private RaftNode open(boolean declaresFlags) throws InterruptedException {
+        RaftNode node = openWithFreeHeap(declaresFlags);
         heap.alive = 80;
         if (declaresFlags) {
             await(() -> !ask(node, "put").equals(OK));
@@ -399,6 +442,28 @@ class HeapMonitorTest {
             heap.alive = 50;
             await(() -> ask(node, "remove").equals(OK) && ask(node, "put").equals(OK));
         }
+    }
+
+    @Test
+    void longWriteGetsBusyBeforeTheCollectionAndThenAFinalError() throws Exception {
+        heap.size = 20 << 20;
+        heap.isConcurrent = true;
+        String value = "v".repeat(2 << 20);
+        try (RaftNode node = openWithFreeHeap(true)) {
+            String session = "" + ask(node, "raft", "session", "open").asLong();
+            heap.alive = 13 << 20;
+            Result first = ask(node, "put", value);
+            assertTrue(isError("BUSY this long command needs a garbage collection", first), first::toString);
+            await(() -> isError("OOM this command is too long", ask(node, "put", value)));
+            assertTrue(isError(
+                    "BUSY this command is too long",
+                    ask(node, "raft", "session", "do", session, "1", "1", "put", value)));
+            assertEquals(OK, ask(node, "put"));
+        }
+    }
+
+    private static boolean isError(String prefix, Result reply) {
+        return reply instanceof Result.Error error && error.message().startsWith(prefix);
     }
 
     @Test

@@ -105,6 +105,9 @@ public final class HeapMonitor {
     private volatile long nextLongWriteGcAt;
 
     private volatile long usedAfterLongWriteGc;
+    /** When {@link #usedAfterLongWriteGc} stops being a reason for a final refusal, as data may have been deleted since. */
+    private volatile long usageExpiresAt;
+
     private final AtomicBoolean isCollectingForLongWrite = new AtomicBoolean();
 
     /**
@@ -120,6 +123,7 @@ public final class HeapMonitor {
         this.longWriteBytes = Math.max(MIN_LONG_WRITE_BYTES, heap.max() / 100 * LONG_WRITE_PERCENT);
         this.collectedAt = clock.getAsLong();
         this.nextLongWriteGcAt = collectedAt;
+        this.usageExpiresAt = collectedAt;
     }
 
     /** Adds a group whose reclaimable memory this monitor may free, for as long as the caller keeps the supplier. Thread-safe. */
@@ -161,47 +165,46 @@ public final class HeapMonitor {
     }
 
     /**
-     * Tells whether the copies of a long write fit into the heap, and collects the garbage if they do not. The caller
-     * waits only for a collection that pauses every thread anyway, because it may be the thread that receives Raft's
-     * messages. Thread-safe.
+     * Tells whether the copies of a long write fit into the heap, and collects the garbage if they do not. The caller does
+     * not wait for a {@linkplain HeapMeter#collectsConcurrently concurrent collection}, because it may be the thread that
+     * receives Raft's messages. Thread-safe.
      */
     public Room roomFor(int length) {
         long limit = heap.maxWithYoungGeneration() / 100 * LONG_WRITE_PEAK_PERCENT - (long) WRITE_COPIES * length;
-        if (heap.used() <= limit) {
+        long now = clock.getAsLong();
+        boolean isCollectionDue = now - nextLongWriteGcAt >= 0;
+        if (heap.used() <= limit || (isCollectionDue && !heap.collectsConcurrently() && collectForLongWrite(limit))) {
+            usageExpiresAt = now;
             return Room.ENOUGH;
         }
-        if (clock.getAsLong() - nextLongWriteGcAt >= 0) {
-            if (!heap.collectsConcurrently()) {
-                return collectDownTo(limit) ? Room.ENOUGH : Room.TOO_LITTLE;
-            } else if (isCollectingForLongWrite.compareAndSet(false, true)) {
-                gcThread.execute(() -> {
-                    // The refused write is garbage by now, and takes its memory again when it is retried.
-                    collectDownTo(limit - length);
-                    isCollectingForLongWrite.set(false);
-                });
-            }
+        if (!heap.collectsConcurrently()) {
+            return Room.TOO_LITTLE;
         }
-        return usedAfterLongWriteGc > limit - length ? Room.TOO_LITTLE : Room.UNKNOWN;
+        // A retried write takes its length again, and up to as much for the arrays that it outgrows while it arrives.
+        long usedAtRetry = now - usageExpiresAt < 0 ? usedAfterLongWriteGc + 2L * length : length;
+        if (isCollectionDue && isCollectingForLongWrite.compareAndSet(false, true)) {
+            gcThread.execute(() -> {
+                try {
+                    collectForLongWrite(limit - length);
+                } finally {
+                    isCollectingForLongWrite.set(false);
+                }
+            });
+        }
+        return usedAtRetry > limit ? Room.TOO_LITTLE : Room.UNKNOWN;
     }
 
-    /** Collects garbage and reclaims memory, and returns whether the usage has fallen to the limit. */
-    private boolean collectDownTo(long limit) {
+    /** Returns whether the usage has fallen to the limit. */
+    private boolean collectForLongWrite(long limit) {
         long began = clock.getAsLong();
-        for (int round = 0; ; round++) {
-            boolean hadReclaimableMemory = hasReclaimableMemory();
-            heap.collect();
-            long used = heap.used();
-            if (used <= limit) {
-                usedAfterLongWriteGc = used;
-                return true;
-            } else if (round == MAX_RECLAIM_ROUNDS || !hadReclaimableMemory) {
-                usedAfterLongWriteGc = used;
-                long now = clock.getAsLong();
-                nextLongWriteGcAt = now + Math.max(BUSY_RECHECK_NANOS, gcIntervalAfter(now - began));
-                return false;
-            }
-            reclaimInAllGroups();
+        long used = collectDownTo(limit, this::reclaimInAllGroups);
+        long now = clock.getAsLong();
+        usedAfterLongWriteGc = used;
+        usageExpiresAt = now + IDLE_RECHECK_NANOS;
+        if (used > limit) {
+            nextLongWriteGcAt = now + Math.max(BUSY_RECHECK_NANOS, gcIntervalAfter(now - began));
         }
+        return used <= limit;
     }
 
     private long gcIntervalAfter(long gcNanos) {
@@ -268,23 +271,22 @@ public final class HeapMonitor {
         groups.forEach(each -> each.get().reclaimMemory());
     }
 
-    private void collectAndReclaim() {
+    /** Collects garbage, reclaims memory while the usage exceeds the limit, and returns the usage. */
+    private long collectDownTo(long limit, Runnable reclaim) {
         for (int round = 0; ; round++) {
             boolean hadReclaimableMemory = hasReclaimableMemory();
             heap.collect();
-            if (round == MAX_RECLAIM_ROUNDS
-                    || !isAbove(reclaimPercent)
-                    || !(hadReclaimableMemory || hasReclaimableMemory())) {
-                return;
+            long used = heap.used();
+            if (round == MAX_RECLAIM_ROUNDS || used <= limit || !(hadReclaimableMemory || hasReclaimableMemory())) {
+                return used;
             }
-            reclaim();
+            reclaim.run();
         }
     }
 
     private void collect() {
         long began = clock.getAsLong();
-        collectAndReclaim();
-        long liveBytes = heap.used();
+        long liveBytes = collectDownTo(heap.max() / 100 * reclaimPercent, this::reclaim);
         long maxBytes = heap.max();
         boolean now = liveBytes > maxBytes / 100 * (full ? 65 : FULL_PERCENT);
         if (now != full) {
