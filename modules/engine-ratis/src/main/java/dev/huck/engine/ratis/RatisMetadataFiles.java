@@ -3,6 +3,7 @@ package dev.huck.engine.ratis;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Properties;
@@ -11,6 +12,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
@@ -89,26 +91,31 @@ final class RatisMetadataFiles implements RaftStorageMetadataFile {
     }
 
     /**
-     * Replaces an unreadable configuration with its copy. Called before Ratis starts. If the copy is older, the replica has
-     * stopped before it applied the newer configuration, which is therefore still in the log or comes from the leader.
+     * Replaces an unreadable or outdated configuration with its copy. Called before Ratis starts. If the copy is outdated
+     * too, the replica has stopped before it applied the newer configuration, so no snapshot of its own has purged that entry.
      *
      * @param data the folder of a node or of a replica
      */
     static void recoverConfiguration(Path data, UUID cluster) throws IOException {
         Path folder = currentFolder(data, cluster);
+        Path file = folder.resolve(CONFIGURATION);
         Path copy = folder.resolve(CONFIGURATION_COPY);
-        if (Files.exists(copy) && isDamaged(folder.resolve(CONFIGURATION))) {
-            NodeIdentityFile.replace(folder.resolve(CONFIGURATION), Files.readAllBytes(copy));
+        if (configurationIndex(copy) > configurationIndex(file)) {
+            NodeIdentityFile.replace(file, Files.readAllBytes(copy));
         }
     }
 
     /** Whether a configuration's file exists, but holds no configuration. */
     static boolean isDamaged(Path file) throws IOException {
+        return Files.exists(file) && configurationIndex(file) == RaftLog.INVALID_LOG_INDEX;
+    }
+
+    private static long configurationIndex(Path file) throws IOException {
         try {
-            return Files.exists(file)
-                    && !LogEntryProto.parseFrom(Files.readAllBytes(file)).hasConfigurationEntry();
-        } catch (InvalidProtocolBufferException e) {
-            return true;
+            LogEntryProto entry = LogEntryProto.parseFrom(Files.readAllBytes(file));
+            return entry.hasConfigurationEntry() ? entry.getIndex() : RaftLog.INVALID_LOG_INDEX;
+        } catch (NoSuchFileException | InvalidProtocolBufferException e) {
+            return RaftLog.INVALID_LOG_INDEX;
         }
     }
 

@@ -167,7 +167,12 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
         super.initialize(server, group, storage);
         this.storage = storage;
-        metadataFiles = RatisMetadataFiles.install(storage, events::failed);
+        metadataFiles = RatisMetadataFiles.install(storage, failure -> {
+            // During the start, the exception itself ends the replica.
+            if (getLifeCycleState() != LifeCycle.State.NEW) {
+                events.failed(failure);
+            }
+        });
         if (minTerm > 0 && storage.getMetadataFile().getMetadata().getTerm() < minTerm) {
             storage.getMetadataFile().persist(RaftStorageMetadata.valueOf(minTerm, null));
         }

@@ -1,7 +1,9 @@
 package dev.huck.engine.ratis;
 
 import static dev.huck.engine.ratis.RatisTestNodes.sendCommand;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,7 +14,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServerConfigKeys;
@@ -91,6 +95,26 @@ class RatisMetadataFilesTest {
         HuckException refusal = assertThrows(
                 HuckException.StartFailed.class, () -> open(options).close());
         assertTrue(refusal.getMessage().contains("the log does not name the members"), refusal::toString);
+    }
+
+    @Test
+    void outdatedConfigurationIsReplacedWithItsCopy() throws Exception {
+        Options options = RatisTestNodes.options(folder).build();
+        try (Node node = open(options)) {
+            sendCommand(node, "add");
+        }
+        Path file = find("raft-meta.conf");
+        byte[] ofFirstTerm = Files.readAllBytes(file);
+        try (Node node = open(options)) {
+            sendCommand(node, "add");
+        }
+        byte[] ofSecondTerm = Files.readAllBytes(file);
+        assertFalse(Arrays.equals(ofFirstTerm, ofSecondTerm));
+        Files.write(file, ofFirstTerm);
+
+        String cluster = file.getName(file.getNameCount() - 3).toString();
+        RatisMetadataFiles.recoverConfiguration(folder.resolve("ratis"), UUID.fromString(cluster));
+        assertArrayEquals(ofSecondTerm, Files.readAllBytes(file));
     }
 
     private void emptyConfigurationAndDelete(String prefix) throws IOException {

@@ -181,11 +181,12 @@ public final class HeapMonitor {
             return Room.TOO_LITTLE;
         }
         // A retried write takes its length again, and up to as much for the arrays that it outgrows while it arrives.
-        long usedAtRetry = now - usageExpiresAt < 0 ? usedAfterLongWriteGc + 2L * length : length;
+        long retryBytes = 2L * length;
+        long usedAtRetry = now - usageExpiresAt < 0 ? usedAfterLongWriteGc + retryBytes : length;
         if (isCollectionDue && isCollectingForLongWrite.compareAndSet(false, true)) {
             gcThread.execute(() -> {
                 try {
-                    collectForLongWrite(limit - length);
+                    collectForLongWrite(limit - retryBytes);
                 } finally {
                     isCollectingForLongWrite.set(false);
                 }
