@@ -159,10 +159,15 @@ class FollowedLargeValuesIT {
                 long copies = countNewCopies();
                 Object[] words = words(write, form);
                 boolean comparesValues = !write.line().matches(UNPREDICTABLE);
-                Object expected = summary(send(plain, write, words, form), comparesValues);
+                Result expected = send(plain, write, words, form);
                 Result actual = send(followed, write, words, form);
-                String error = actual instanceof Result.Error ? ": " + actual : "";
-                assertEquals(expected, summary(actual, comparesValues), what + error + "\n" + followed.stderr());
+                List<Result> errors = Stream.of(expected, actual)
+                        .filter(Result.Error.class::isInstance)
+                        .toList();
+                assertEquals(
+                        summary(expected, comparesValues),
+                        summary(actual, comparesValues),
+                        what + " " + errors + "\n" + followed.stderr());
                 if ((form == Form.ALONE || random.nextInt(10) == 0) && !hasMuchData()) {
                     awaitEqualFollowers(what);
                 }
@@ -311,12 +316,16 @@ class FollowedLargeValuesIT {
         }
     }
 
-    /** Replaces each string by its hash, and each error by its code. */
+    /**
+     * Replaces each string by its hash, and each error by its code. A reply that exceeds the memory budget loses its last elements,
+     * or all of them if the heap has no space for its buffer at that moment. Both cases become {@code NOREPLY}.
+     */
     private static Object summary(Result reply, boolean comparesValues) {
         if (reply instanceof Result.Array array) {
-            return array.elements().stream()
+            List<Object> elements = array.elements().stream()
                     .map(each -> summary(each, comparesValues))
                     .toList();
+            return elements.contains("NOREPLY") ? "NOREPLY" : elements;
         } else if (reply instanceof Result.Error error) {
             return error.message().split(" ", 2)[0];
         } else if (!comparesValues) {
