@@ -341,8 +341,10 @@ class GroupClientsTest {
         assertEquals("OK", client.call("CLIENT", "PAUSE", 500));
         client.sendRaw("INCR n\r\nRAFT GROUP USE g\r\nBLPOP jobs 0\r\n" + "x\n".repeat(20_000))
                 .shutdownOutput();
-        assertEquals(1L, client.receive());
-        assertEquals("OK", client.receive());
+        // The client counts as disconnected once its command blocks, so it may miss the replies of the default group.
+        String replies = client.readUntilClosed();
+        assertTrue(List.of("", ":1\r\n", ":1\r\n+OK\r\n").contains(replies), replies);
+        assertEquals("1", connect(0, "default").call("GET", "n"));
         assertTakesNoJob(client, "g");
     }
 
