@@ -140,9 +140,10 @@ final class HealthResponder {
         }
     }
 
+    /** Sends nothing if this node has taken over the member's address, because it would pass the frame to itself forever. */
     void sendToMember(long storeId, byte[] frame) {
         for (MemberInfo peer : peers(node.status())) {
-            if (peer.storeId() == storeId) {
+            if (peer.storeId() == storeId && !peer.address().equals(node.address())) {
                 node.send(peer.address(), frame);
             }
         }
