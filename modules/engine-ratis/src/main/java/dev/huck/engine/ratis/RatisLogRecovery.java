@@ -48,12 +48,15 @@ final class RatisLogRecovery {
     }
 
     /**
-     * Refuses an unreadable configuration that had no copy, unless the log holds a configuration. Ratis would fall back to the
-     * members of its first start, so the founder of a cluster would elect itself alone.
+     * Refuses an unreadable or lost configuration that had no copy, unless the log holds a configuration. Ratis would fall back
+     * to the members of its first start, so the founder of a cluster would elect itself alone.
+     *
+     * @param mustExist whether Ratis is known to have written the configuration's file
      */
-    static void requireMembers(RaftStorage storage, RaftProperties properties) throws IOException {
+    static void requireMembers(RaftStorage storage, RaftProperties properties, boolean mustExist) throws IOException {
         Path file = storage.getStorageDir().getCurrentDir().toPath().resolve(RatisMetadataFiles.CONFIGURATION);
-        if (!RatisMetadataFiles.isDamaged(file)) {
+        boolean isMissing = mustExist && Files.notExists(file);
+        if (!isMissing && !RatisMetadataFiles.isDamaged(file)) {
             return;
         }
         AtomicBoolean isLogged = new AtomicBoolean();
@@ -61,8 +64,9 @@ final class RatisLogRecovery {
             read(segment, storage, properties, entry -> isLogged.compareAndSet(false, entry.hasConfigurationEntry()));
         }
         if (!isLogged.get()) {
-            throw new IOException(file + " is damaged, and the log does not name the members: remove this member,"
-                    + " empty its directory, and let it join again");
+            String problem = isMissing ? "missing" : "damaged";
+            throw new IOException(file + " is " + problem + ", and the log does not name the members: remove this"
+                    + " member, empty its directory, and let it join again");
         }
     }
 

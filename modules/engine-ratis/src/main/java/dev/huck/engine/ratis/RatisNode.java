@@ -180,7 +180,7 @@ final class RatisNode extends AbstractNode {
                 program,
                 () -> groupHost().directory().isInUse()
                         && agreed.configuration().protocol() >= GroupDirectory.EXTENDED_PROTOCOL);
-        this.applier = new RatisStateMachineAdapter(environment, snapshots, links, replication, requests);
+        this.applier = new RatisStateMachineAdapter(environment, identity, snapshots, links, replication, requests);
         applier.setMachine(machine, onDemand);
         Command afterBackup = resources.commandAfterRestore(snapshots).orElse(null);
         RatisServer server = parent == null

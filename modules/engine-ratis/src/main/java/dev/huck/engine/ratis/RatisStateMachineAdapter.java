@@ -49,6 +49,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
             Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
 
     private final NodeEnvironment environment;
+    private final GroupIdentity identity;
     private final RatisSnapshotStorage snapshots;
     private final SnapshotStore files;
     private final LogListener events;
@@ -111,12 +112,14 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
 
     RatisStateMachineAdapter(
             NodeEnvironment environment,
+            GroupIdentity identity,
             SnapshotStore files,
             RatisSnapshotStorage snapshots,
             LogListener events,
             PeerRequestHandler requests) {
         this.requests = requests;
         this.environment = environment;
+        this.identity = identity;
         this.files = files;
         this.snapshots = snapshots;
         this.events = events;
@@ -178,9 +181,13 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
         }
         snapshots.init(storage);
         RatisLogRecovery.alignWithState(storage, server.getProperties(), newestSnapshotIndex());
-        RatisLogRecovery.requireMembers(storage, server.getProperties());
-        events.onStarting(RatisLogRecovery.lastConfiguration(storage, server.getProperties(), newestSnapshotIndex()));
         SnapshotStore.SnapshotInfo newest = files.newest();
+        // A restored backup has term 0. A joining node may stop between its first snapshot and its first configuration.
+        boolean hasStoredMembers = identity.origin() == NodeIdentityFile.JoinMode.CREATED
+                && newest != null
+                && newest.position().term() > 0;
+        RatisLogRecovery.requireMembers(storage, server.getProperties(), hasStoredMembers);
+        events.onStarting(RatisLogRecovery.lastConfiguration(storage, server.getProperties(), newestSnapshotIndex()));
         if (newest != null) {
             setLastAppliedTermIndex(RatisSnapshotStorage.toRatis(newest.position()));
         }
@@ -340,7 +347,13 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
     /** Restores the state machine from a snapshot that Ratis has received from the leader. */
     @Override
     public void reinitialize() throws IOException {
-        SnapshotStore.SnapshotInfo received = snapshots.importReceived();
+        SnapshotStore.SnapshotInfo received;
+        try {
+            received = snapshots.importReceived();
+        } catch (IOException | RuntimeException e) {
+            events.failed(e); // Ratis closes the replica without a notification.
+            throw e;
+        }
         LogPosition position = received.position();
         synchronized (this) {
             lastDelivered = position;

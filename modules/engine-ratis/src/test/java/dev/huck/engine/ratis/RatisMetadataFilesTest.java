@@ -94,7 +94,12 @@ class RatisMetadataFilesTest {
 
         HuckException refusal = assertThrows(
                 HuckException.StartFailed.class, () -> open(options).close());
-        assertTrue(refusal.getMessage().contains("the log does not name the members"), refusal::toString);
+        assertTrue(refusal.getMessage().contains("is damaged, and the log does not name"), refusal::toString);
+
+        Files.delete(find("raft-meta.conf"));
+        refusal = assertThrows(
+                HuckException.StartFailed.class, () -> open(options).close());
+        assertTrue(refusal.getMessage().contains("is missing, and the log does not name"), refusal::toString);
     }
 
     @Test
