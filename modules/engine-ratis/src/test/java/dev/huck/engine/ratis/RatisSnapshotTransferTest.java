@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.harness.Await;
+import dev.huck.raft.api.Client;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
@@ -58,34 +59,41 @@ class RatisSnapshotTransferTest {
 
     @Test
     void leaderSendsNoSnapshotToAStoppedMember() throws Exception {
-        try (Node leader = open(leaderOptions)) {
-            assertEquals(WRITES + 1, sendCommand(leader, "add"));
-            Await.until(
-                    "failed calls",
-                    () -> countAtLeader(GrpcServerMetrics.RATIS_GRPC_METRICS_REQUEST_RETRY_COUNT) >= 20);
-            assertEquals(0, transfers());
+        Node learner = open(learnerOptions);
+        try (learner;
+                Node leader = openLeaderWhoseTransfersFail();
+                Client client = leader.client()) {
+            // The leader now knows what the learner lacks.
+            learner.close();
+            Await.until("the learner's silence", () -> client.send("CLUSTER", "NODES")
+                    .toCompletableFuture()
+                    .join()
+                    .asString()
+                    .contains("fail"));
+            long before = transfers();
+            long failedCalls = failedCalls();
+            Await.until("further failed calls", () -> failedCalls() >= failedCalls + 10);
+            assertEquals(before, transfers());
 
-            try (Node learner = open(learnerOptions)) {
-                assertEquals(WRITES + 1, sendCommand(learner, "count"));
+            Files.delete(transferFolder());
+            try (Node restarted = open(learnerOptions)) {
+                assertEquals(WRITES + 1, sendCommand(restarted, "count"));
             }
         }
     }
 
     @Test
     void leaderRepeatsAFailedTransferOnceASecond() throws Exception {
-        try (Node learner = open(learnerOptions)) {
-            Path blocker = Files.createFile(logFolder("learner").resolveSibling("tmp"));
-            try (Node leader = open(leaderOptions)) {
-                assertEquals(WRITES + 1, sendCommand(leader, "add"));
-                long began = System.nanoTime();
-                long before = transfers();
-                Await.until("five more transfers", () -> transfers() >= before + 5);
-                Duration elapsed = Duration.ofNanos(System.nanoTime() - began);
-                assertTrue(elapsed.toSeconds() >= 3, elapsed::toString);
+        try (Node learner = open(learnerOptions);
+                Node leader = openLeaderWhoseTransfersFail()) {
+            long began = System.nanoTime();
+            long before = transfers();
+            Await.until("five more transfers", () -> transfers() >= before + 5);
+            Duration elapsed = Duration.ofNanos(System.nanoTime() - began);
+            assertTrue(elapsed.toSeconds() >= 3, elapsed::toString);
 
-                Files.delete(blocker);
-                assertEquals(WRITES + 1, sendCommand(learner, "count"));
-            }
+            Files.delete(transferFolder());
+            assertEquals(sendCommand(leader, "add"), sendCommand(learner, "count"));
         }
     }
 
@@ -108,6 +116,23 @@ class RatisSnapshotTransferTest {
 
     private static Node open(Options options) {
         return Node.open(options, RatisNodeTest.CounterState::machine);
+    }
+
+    /** A file takes the place of the learner's folder for transfers. Returns after the first transfer. */
+    private Node openLeaderWhoseTransfersFail() throws Exception {
+        Files.createFile(transferFolder());
+        Node leader = open(leaderOptions);
+        assertEquals(WRITES + 1, sendCommand(leader, "add"));
+        Await.until("a transfer", () -> transfers() > 0);
+        return leader;
+    }
+
+    private Path transferFolder() throws IOException {
+        return logFolder("learner").resolveSibling("tmp");
+    }
+
+    private long failedCalls() {
+        return countAtLeader(GrpcServerMetrics.RATIS_GRPC_METRICS_REQUEST_RETRY_COUNT);
     }
 
     private long transfers() {
