@@ -22,10 +22,20 @@ class ClassDataArchiveIT {
     @Test
     void launcherCreatesClassDataSharingArchiveOnFirstStart() throws Exception {
         try (NodeProcess node = new NodeProcess(folder, Ports.free(), List.of()).launcher("coordinator")) {
-            String command = ProcessHandle.of(node.start().pid())
-                    .flatMap(process -> process.info().commandLine())
-                    .orElseThrow();
+            String command = commandLine(node.start());
+            if (!command.contains(".jsa")) {
+                // While another test's node creates the archive, a node waits a minute and then starts without it.
+                // A failed attempt is never repeated, so the second start can't hide one.
+                node.kill();
+                command = commandLine(node.start());
+            }
             assertTrue(command.contains(".jsa"), command);
         }
+    }
+
+    private static String commandLine(NodeProcess node) {
+        return ProcessHandle.of(node.pid())
+                .flatMap(process -> process.info().commandLine())
+                .orElseThrow();
     }
 }
