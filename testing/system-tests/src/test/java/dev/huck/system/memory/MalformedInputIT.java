@@ -39,6 +39,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MalformedInputIT {
     /** A small heap, which a node would soon exhaust if it buffered everything that a client sends or announces. */
     private static final String SMALL_HEAP = "-Xmx80m -XX:+ExitOnOutOfMemoryError"
+            // With 3,000 clients and a full budget, about 40 MB are in use. Writes are refused above two thirds of the
+            // old generation, so the young generation must be small.
+            + " -Xmn8m"
             // The whole heap is touched at start, so any growth is off-heap memory.
             + " -Xms80m -XX:+AlwaysPreTouch"
             // Only the C1 compiler, because C2 allocates tens of megabytes at unpredictable times.
