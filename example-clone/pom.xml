@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.huck</groupId>
     <artifactId>huck-parent</artifactId>
-    <version>1.0.0</version>
+    <version>2.0.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>example-clone</artifactId>

@@ -1,6 +1,6 @@
 apiVersion: v2
 name: huck
 description: A cluster of Huck's Redis clone or coordinator
-version: 1.0.0
-appVersion: 1.0.0
+version: 2.0.0-SNAPSHOT
+appVersion: 2.0.0-SNAPSHOT
 kubeVersion: ">=1.30.0-0"
