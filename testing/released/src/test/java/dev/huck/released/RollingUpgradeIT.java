@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * with equal states.
  */
 class RollingUpgradeIT {
-    private static final long NEWEST_PROTOCOL = 6;
+    private static final long NEWEST_PROTOCOL = 7;
 
     @TempDir
     Path folder;

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests protocol upgrades, address changes and the replacement of members in a running cluster. */
 @Tag("long")
 class ReconfigurationIT {
-    private static final Object NEWEST_PROTOCOL = 6L;
+    private static final Object NEWEST_PROTOCOL = 7L;
 
     @TempDir
     Path folder;

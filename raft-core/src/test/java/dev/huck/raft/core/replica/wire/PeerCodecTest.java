@@ -158,7 +158,7 @@ class PeerCodecTest {
     void errorForANewerProtocolVersionNamesTheVersion() {
         byte[] frame = PeerCodec.encode(SMALL);
         frame[1] = PeerCodec.NEWEST + 1;
-        assertEquals("protocol version 7 unknown; this node speaks 1..6", reason(withValidChecksum(frame)));
+        assertEquals("protocol version 8 unknown; this node speaks 1..7", reason(withValidChecksum(frame)));
     }
 
     @Test

@@ -76,9 +76,9 @@ public record Member(
          * {@code RaftMessage.Applied}), and can readmit members that return with an empty directory. Version 3 adds
          * compressed entries. In version 4, members drop a command that throws an {@link Error}. In version 5, they
          * record the schema of their program. In version 6, an entry says how far replicated time is ahead of the
-         * clocks.
+         * clocks. Version 7 is that of Huck 2.0.
          */
-        public static final int NEWEST_PROTOCOL = 6;
+        public static final int NEWEST_PROTOCOL = 7;
 
         /** The versions that this build supports, for a state machine that declares no versions of its own. */
         public static final SupportedVersions CURRENT = new SupportedVersions(1, NEWEST_PROTOCOL, 1, 1);
