@@ -403,7 +403,7 @@ public final class CloneMachine implements Machine, ShortReads, UnescapedErrors 
         return new VersionRange(
                 1,
                 ScriptEngineLoader.isAvailable()
-                        ? CommandVersionGate.REDIS_8_VERSION
+                        ? CommandVersionGate.HUCK_2_VERSION
                         : CommandVersionGate.REDIS_7_0_VERSION);
     }
 

@@ -41,6 +41,9 @@ public final class CommandVersionGate {
     /** The command version that enables the additions of Redis 8, short effects for followers, and a standby's second copy. */
     public static final int REDIS_8_VERSION = 6;
 
+    /** The command version that enables what Huck 2.0 changes in the effects of writes. */
+    public static final int HUCK_2_VERSION = 7;
+
     /** The write commands of the first release, in which {@code SET} had no options. */
     private static final Set<String> VERSION_1_WRITES = Set.of(
             "append",
