@@ -2,7 +2,9 @@ package dev.huck.released.orders;
 
 import dev.huck.client.HuckClient;
 import dev.huck.json.CallContext;
+import dev.huck.json.KnowsCaller;
 import dev.huck.json.Machines;
+import dev.huck.raft.api.Emits;
 import dev.huck.raft.api.Read;
 import dev.huck.raft.api.Since;
 import dev.huck.raft.api.Write;
@@ -23,8 +25,10 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * A typed service, which {@code testing/released/make} compiles against a release. Version 1 of the program is this file
- * without the lines that end with the comment "v2". The script also derives two incompatible programs, by replacing text.
+ * without the lines that end with the comment "v2". The script also derives three incompatible programs, by replacing text.
  */
+@Emits(Orders.Placed.class)
+@KnowsCaller
 public interface Orders {
     @Write("Adds to the stock of an article.")
     CompletionStage<Long> restock(String article, long count);
@@ -78,6 +82,8 @@ public interface Orders {
 
     record Item(String article, int count, BigDecimal price) {}
 
+    record Placed(long number, String user) {}
+
     record Request(
             String customer,
             @Since(2) String note, // v2
@@ -123,6 +129,7 @@ public interface Orders {
         @Override
         public CompletionStage<Long> restock(String article, long count) {
             addHistory("restock " + article);
+            CallContext.retainKey(Duration.ofDays(3650));
             return CompletableFuture.completedFuture(stock.merge(article, count, Long::sum));
         }
 
@@ -144,6 +151,7 @@ public interface Orders {
                     number,
                     context.version() >= 2 ? 10 * request.items().size() : 0, // v2
                     request, due, context.now(), token, Status.OPEN));
+            CallContext.emit(new Placed(number, CallContext.caller().orElse("")));
             return number;
         }
 

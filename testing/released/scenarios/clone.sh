@@ -50,6 +50,8 @@ write_clone() {
   ask XGROUP CREATE "$p:acknowledged" group 0
   ask XREADGROUP GROUP group reader STREAMS "$p:acknowledged" '>'
   ask XACKDEL "$p:acknowledged" group IDS 1 1-1
+  ask XNACK "$p:acknowledged" group FAIL IDS 1 2-1
+  ask INCREX "$p:bounded" BYINT 5 EX 1000000000
 
   # Transactions: plain, watched, and one that WATCH aborts.
   printf '%s\n' MULTI "INCR $p:multi" "LPUSH $p:multi-list x" "INCRBY $p:multi 10" EXEC \
@@ -91,7 +93,7 @@ write_clone() {
   ask ACL SETUSER "$p" on nopass "~$p:*" +get
   ask PUBLISH "$p:channel" message
 
-  query MGET "$p:"{string,gone,float,expires,expired,persisted,multi,eval,failed,evalsha,once,compared,deleted}
+  query MGET "$p:"{string,gone,float,expires,expired,persisted,multi,eval,failed,evalsha,once,compared,deleted,bounded}
   for key in list sorted multi-list libraries jobs working late; do query LRANGE "$p:$key" 0 -1; done
   for key in zset ranked geo; do query ZRANGE "$p:$key" 0 -1 WITHSCORES; done
   for key in expires expired persisted; do query PEXPIRETIME "$p:$key"; done
@@ -117,4 +119,17 @@ write_clone() {
   query DBSIZE
   update EVALSHA "$sha" 1 "$p:evalsha" 1
   update FCALL "${p}_add" 1 "$p:function" 1
+}
+
+# Writes keys that begin with $1, and depend on the time of day. The absolute expiry lies between the time of day and the replicated time.
+write_times() {
+  local key
+  ask SET "$1:absolute" value EXAT $(($(date +%s) + 40 * 365 * 86400))
+  ask SET "$1:relative" value EX 3153600000
+  ask XADD "$1:stream" '*' field value
+  for key in absolute relative; do
+    query GET "$1:$key"
+    query PEXPIRETIME "$1:$key"
+  done
+  query XRANGE "$1:stream" - +
 }

@@ -20,6 +20,11 @@ write_orders_1() {
   fails PLACE "$(order_request "$1" 1000)"
   logged_error 'OUTOFSTOCK *' PLACE "$(order_request "$1" 2000)"
   fails SHIP 0 POST
+  # A repeated call with an idempotency key gets its first reply, and is not executed.
+  ask HUCK.ONCE "$1-key" RESTOCK paper 5
+  update HUCK.ONCE "$1-key" RESTOCK paper 5
+  ask RAFT FEED COMMIT "$1" "$(reply RAFT FEED READ 0 | grep -xE '[0-9]+' | tail -n 1)"
+  query RAFT FEED POSITION "$1"
 }
 
 # Writes what version 2 has added, for the customer $1.
@@ -64,6 +69,8 @@ query_orders() {
   query ORDER 0
   query STOCK
   query HISTORY
+  query RAFT FEED READ 0
+  update STOCK
   update PLACE "$(order_request later 1)"
   update PLACE "$(order_request later 1000)"
   update ACTIVEVERSION

@@ -39,6 +39,12 @@ class ReleasedBuildComparisonTest {
     private static final int PING_INTERVAL = 10;
 
     @TestFactory
+    @Tag("long")
+    Stream<DynamicTest> entriesHaveTheSameEffectsAsInVersion1() throws IOException {
+        return compareWith("231f4034", CommandVersionGate.REDIS_8_VERSION);
+    }
+
+    @TestFactory
     @Tag("ci")
     Stream<DynamicTest> entriesHaveTheSameEffectsAsInTheFourthRelease() throws IOException {
         return compareWith("2201fff6", CommandVersionGate.NODE_LIMITS_VERSION);

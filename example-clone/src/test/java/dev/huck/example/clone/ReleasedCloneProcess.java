@@ -10,6 +10,8 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,9 +36,14 @@ final class ReleasedCloneProcess implements AutoCloseable {
     /** Starts the release that has the given folder in {@code testing/released}, and the given command version. */
     ReleasedCloneProcess(String release, int newestVersion) throws IOException {
         List<String> classPath = new ArrayList<>();
-        for (String module : List.of("example-clone", "raft-api", "script-lua")) {
-            classPath.add(RepositoryPaths.resolve("testing/released/" + release + "/jars/" + module + ".jar")
-                    .toString());
+        Path committed = RepositoryPaths.resolve("testing/released/" + release + "/jars");
+        Path built = RepositoryPaths.resolve("testing/released/target/" + release + "/jars");
+        if (!Files.exists(committed) && !Files.exists(built)) {
+            throw new AssertionError("first run testing/released/build-jars " + release);
+        }
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(
+                Files.exists(committed) ? committed : built, "{example-clone,raft-api,script-lua}*.jar")) {
+            jars.forEach(jar -> classPath.add(jar.toString()));
         }
         // These paths supply this class and the libraries.
         classPath.add(System.getProperty("java.class.path"));

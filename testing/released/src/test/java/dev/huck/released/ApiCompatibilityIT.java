@@ -66,7 +66,7 @@ class ApiCompatibilityIT {
 
     static List<ReleasedModule> apis() throws IOException {
         List<ReleasedModule> apis = new ArrayList<>();
-        for (RecordedReleaseFiles release : RecordedReleaseFiles.all()) {
+        for (RecordedReleaseFiles release : RecordedReleaseFiles.withCommittedJars()) {
             List<String> exports = release.lines("exports.txt");
             int found = 0;
             for (Path jar : release.files("jars")) {

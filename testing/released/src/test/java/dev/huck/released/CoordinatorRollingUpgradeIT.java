@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 class CoordinatorRollingUpgradeIT {
     static Stream<Arguments> clusters() {
-        return RecordedReleaseFiles.having("programs/coordination.jar").stream()
+        return RecordedReleaseFiles.withCoordinator().stream()
                 .flatMap(release -> Stream.of(Engine.values()).map(engine -> Arguments.of(release, engine)));
     }
 

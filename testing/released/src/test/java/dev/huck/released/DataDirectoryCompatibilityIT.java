@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -66,14 +65,8 @@ class DataDirectoryCompatibilityIT {
         open(release, name);
     }
 
-    @Test
-    @Tag("ci")
-    void programAndPlugInsOfTheNewestReleaseRunOnTheCurrentEngine() throws Exception {
-        releasedProgramAndPlugInsRunOnTheCurrentEngine(RecordedReleaseFiles.newest());
-    }
-
     @ParameterizedTest
-    @MethodSource("dev.huck.released.RecordedReleaseFiles#olderThanNewest")
+    @MethodSource("dev.huck.released.RecordedReleaseFiles#withCommittedJars")
     @Tag("long")
     void releasedProgramAndPlugInsRunOnTheCurrentEngine(RecordedReleaseFiles release) throws Exception {
         try (NodeProcess node =
@@ -99,6 +92,10 @@ class DataDirectoryCompatibilityIT {
                         release.folder().resolve("data/clone-backup.bin").toString());
             case "clone-archive" -> restore(release, name, "restore-before", node);
             case "clone-shards-archive" -> restore(release, name, "restore-shards-before", node);
+            case "clone-bucket" -> {
+                release.unpack(name, folder.resolve("bucket"));
+                node.withOption("--restore", "file://" + folder.resolve("bucket"));
+            }
             default -> release.unpack(name, node.data());
         }
         if (name.equals(RATIS)) {

@@ -27,7 +27,7 @@ class DependencyCompatibilityIT {
     @Test
     void ratisEngineStillBringsItsReleasedDependencies() throws Exception {
         List<String> current = modulesOf(RepositoryPaths.resolve("modules/engine-ratis/pom.xml"));
-        Path engine = RecordedReleaseFiles.newest().folder().resolve(RecordedReleaseFiles.RATIS_JAR);
+        Path engine = RecordedReleaseFiles.newestWithCommittedJars().folder().resolve(RecordedReleaseFiles.RATIS_JAR);
         try (FileSystem jar = FileSystems.newFileSystem(engine)) {
             List<String> released = modulesOf(jar.getPath("META-INF/maven/dev.huck/engine-ratis/pom.xml"));
             assertFalse(released.isEmpty());

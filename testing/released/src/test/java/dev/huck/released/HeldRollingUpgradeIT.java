@@ -57,8 +57,7 @@ class HeldRollingUpgradeIT {
     static Stream<Arguments> programs() {
         return Stream.concat(
                 RecordedReleaseFiles.all().stream().map(release -> Arguments.of(release, "clone")),
-                RecordedReleaseFiles.having("programs/coordination.jar").stream()
-                        .map(release -> Arguments.of(release, COORDINATOR)));
+                RecordedReleaseFiles.withCoordinator().stream().map(release -> Arguments.of(release, COORDINATOR)));
     }
 
     @ParameterizedTest
@@ -67,7 +66,7 @@ class HeldRollingUpgradeIT {
             throws Exception {
         program = launcher;
         protocol = release.property("protocol");
-        hasSegmentLog = release.has("jars/log-segment.jar");
+        hasSegmentLog = release.has("data/clone-segment.zip");
         released = program.equals(COORDINATOR) ? release.coordinatorCommand(Engine.HUCK) : release.cloneCommand();
         boolean hasGroups = release.supports(Layout.SHARDS, Engine.HUCK);
         boolean hasShard = hasGroups && !program.equals(COORDINATOR);

@@ -83,7 +83,7 @@ class OptionsIT {
         if (program.startsWith("huck-server_")) {
             Path jars = Files.createDirectory(folder.resolve("jars"));
             Files.copy(
-                    RecordedReleaseFiles.newest().folder().resolve("jars/example-timeseries.jar"),
+                    RecordedReleaseFiles.newestWithCommittedJars().folder().resolve("jars/example-timeseries.jar"),
                     jars.resolve("machine.jar"));
             variables = Map.of("HUCK_JARS", jars.toString());
         }

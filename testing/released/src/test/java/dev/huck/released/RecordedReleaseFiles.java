@@ -38,6 +38,22 @@ record RecordedReleaseFiles(Path folder) {
         return all().stream().filter(release -> release.has(file)).toList();
     }
 
+    /** Returns the releases whose jars are committed, oldest first. */
+    static List<RecordedReleaseFiles> withCommittedJars() {
+        return having("jars");
+    }
+
+    static RecordedReleaseFiles newestWithCommittedJars() {
+        return withCommittedJars().get(withCommittedJars().size() - 1);
+    }
+
+    /** Returns the releases whose coordinator can be started, oldest first. */
+    static List<RecordedReleaseFiles> withCoordinator() {
+        return all().stream()
+                .filter(release -> release.has("programs/coordination.jar") || !release.has("jars"))
+                .toList();
+    }
+
     static RecordedReleaseFiles first() {
         return all().get(0);
     }
@@ -99,7 +115,11 @@ record RecordedReleaseFiles(Path folder) {
 
     /** Unpacks the node directory or backup folder {@code data/NAME.zip}. */
     void unpack(String name, Path directory) throws IOException {
-        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(folder.resolve("data/" + name + ".zip")))) {
+        unzip("data/" + name + ".zip", directory);
+    }
+
+    void unzip(String file, Path directory) throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(folder.resolve(file)))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 Path path = directory.resolve(entry.getName());
                 if (entry.isDirectory()) {
@@ -126,7 +146,7 @@ record RecordedReleaseFiles(Path folder) {
     List<String> coordinatorCommand(Engine engine) throws IOException {
         List<Path> jars = withEngine(classPath(), engine);
         jars.removeIf(jar -> baseName(jar).startsWith("example-"));
-        jars.add(folder.resolve("programs/coordination.jar"));
+        jars.add(build().resolve("programs/coordination.jar"));
         jars.add(RepositoryPaths.resolve("testing/released/target/lib/pcollections-4.0.2.jar"));
         return javaCommand(jars, "dev.huck.coordination.Coordinator");
     }
@@ -134,14 +154,14 @@ record RecordedReleaseFiles(Path folder) {
     /** Whether this release can run a cluster with that layout and engine. */
     boolean supports(Layout layout, Engine engine) {
         return (layout == Layout.ONE_GROUP || has("data/clone-shards.zip"))
-                && (engine == Engine.HUCK || has(RATIS_JAR));
+                && (engine == Engine.HUCK || has("data/clone-ratis.zip"));
     }
 
     /** Adds this release's jar of an engine to a class path, and the libraries of that engine. */
     List<Path> withEngine(List<Path> classPath, Engine engine) {
         List<Path> jars = new ArrayList<>(classPath);
         if (engine == Engine.RATIS) {
-            jars.add(folder.resolve(RATIS_JAR));
+            jars.add(build().resolve(RATIS_JAR));
             jars.addAll(ratisLibraries());
         }
         return jars;
@@ -176,13 +196,13 @@ record RecordedReleaseFiles(Path folder) {
         for (String artifactId : currentArtifacts) {
             jars.add(currentJar(artifactId));
         }
-        for (Path jar : files("jars")) {
+        for (Path jar : list(build().resolve("jars"))) {
             String artifactId = baseName(jar);
             if (!artifactId.equals("raft-testkit") && !currentArtifacts.contains(artifactId)) {
                 jars.add(jar);
             }
         }
-        for (String library : lines("libraries.txt")) {
+        for (String library : has("libraries.txt") ? lines("libraries.txt") : List.<String>of()) {
             Path jar = RepositoryPaths.resolve("testing/released/target/lib").resolve(library);
             if (!Files.exists(jar)) {
                 throw new AssertionError("add " + library + " to the artifactItems of testing/released/pom.xml");
@@ -190,6 +210,15 @@ record RecordedReleaseFiles(Path folder) {
             jars.add(jar);
         }
         return jars;
+    }
+
+    /** Returns the folder with this release's jars, which are committed, or built from git. */
+    private Path build() {
+        Path built = has("jars") ? folder : folder.resolveSibling("target").resolve(toString());
+        if (!Files.exists(built)) {
+            throw new AssertionError("first run testing/released/build-jars " + this);
+        }
+        return built;
     }
 
     static List<String> javaCommand(List<Path> jars, String mainClass) {

@@ -52,7 +52,7 @@ final class RecordedReplies {
                 // The node's new address replaces the recorded one in the configuration soon after the start.
                 String reply = format(client.call(command)).replace(node.address(), "127.0.0.1:" + PORT);
                 assertEquals(
-                        withoutTimeLeft(normalize(lines.get(i + 1))),
+                        withoutTimeLeft(withoutProblems(normalize(lines.get(i + 1)))),
                         withoutTimeLeft(withoutProblems(reply)),
                         release + " " + name + " " + lines.get(i));
             }
@@ -76,7 +76,7 @@ final class RecordedReplies {
         return ERROR + JSON.writeValueAsString(REWORDED_ERRORS.getOrDefault(message, message));
     }
 
-    /** Removes the last field of {@code RAFT HEALTH}, which the recorded releases lack. */
+    /** Removes the last field of {@code RAFT HEALTH}, which is for people, and which older releases lack. */
     private static String withoutProblems(String reply) {
         return reply.replaceFirst("^(\\[\"unavailable\",.*),\"problems\",\\[[^\\]]*]]$", "$1]");
     }

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,15 @@ class RefusedStartIT {
     @Tag("ci")
     Stream<DynamicTest> recordsOfTheNewestReleaseAreChecked() {
         return cases(RecordedReleaseFiles.newest());
+    }
+
+    @Test
+    @Tag("ci")
+    void recordedChecksumStopsAProgramWithEqualResultsAndAnotherState() throws Exception {
+        RecordedReleaseFiles release = RecordedReleaseFiles.newest();
+        NodeProcess node = orders(release, "other-state");
+        release.unpack("orders-2", node.data());
+        assertStops(node, "history");
     }
 
     @TestFactory

@@ -38,14 +38,16 @@ class RollingUpgradeIT {
         return RecordedReleaseFiles.all().stream()
                 .flatMap(release -> Stream.of(Engine.values()).flatMap(engine -> Stream.of(Layout.values())
                         .filter(layout -> release.supports(layout, engine))
-                        .filter(layout -> !release.isNewest() || layout != Layout.ONE_GROUP || engine != Engine.HUCK)
+                        .filter(layout -> !release.equals(RecordedReleaseFiles.newestWithCommittedJars())
+                                || layout != Layout.ONE_GROUP
+                                || engine != Engine.HUCK)
                         .map(layout -> Arguments.of(release, layout, engine))));
     }
 
     @Test
     @Tag("ci")
-    void rollingUpgradeFromNewestReleaseLosesNoWrite() throws Exception {
-        rollingUpgradeLosesNoWrite(RecordedReleaseFiles.newest(), Layout.ONE_GROUP, Engine.HUCK);
+    void rollingUpgradeFromNewestCommittedJarsLosesNoWrite() throws Exception {
+        rollingUpgradeLosesNoWrite(RecordedReleaseFiles.newestWithCommittedJars(), Layout.ONE_GROUP, Engine.HUCK);
     }
 
     @ParameterizedTest

@@ -11,15 +11,19 @@ import dev.huck.harness.Engine;
 import dev.huck.harness.Layout;
 import dev.huck.harness.NodeProcess;
 import dev.huck.harness.ProgramResult;
+import dev.huck.harness.RepositoryPaths;
 import dev.huck.harness.RespTestClient;
 import dev.huck.raft.testkit.cluster.Ports;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -30,8 +34,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs the typed service of {@code scenarios/Orders.java}, as it was compiled against a release, on the current build and
- * with that release's data. The service has the versions 1 and 2.
+ * Runs the typed service of {@code scenarios/Orders.java}, as it was at a release, on the current build and with that
+ * release's data. The service has the versions 1 and 2.
  */
 class TypedServiceCompatibilityIT {
     private static final String MAIN_CLASS = "dev.huck.released.orders.Orders";
@@ -42,6 +46,10 @@ class TypedServiceCompatibilityIT {
     Path folder;
 
     static List<RecordedReleaseFiles> releases() {
+        return RecordedReleaseFiles.having("data/orders-1.zip");
+    }
+
+    static List<RecordedReleaseFiles> releasesWithCommittedJars() {
         return RecordedReleaseFiles.having("programs/orders-1.jar");
     }
 
@@ -110,7 +118,7 @@ class TypedServiceCompatibilityIT {
     }
 
     @ParameterizedTest
-    @MethodSource("releases")
+    @MethodSource("releasesWithCommittedJars")
     @Tag("long")
     void releasedLibrariesAndClientRunOnTheCurrentEngine(RecordedReleaseFiles release) throws Exception {
         List<Path> libraries = withJsonAndClientLibraries(release.classPathOnCurrentEngine());
@@ -249,16 +257,41 @@ class TypedServiceCompatibilityIT {
         return result.out().lines().filter(line -> line.startsWith("result ")).toList();
     }
 
-    /** Returns the command line that starts {@code programs/orders-VARIANT.jar}. */
-    static List<String> onCurrentBuild(RecordedReleaseFiles release, String variant) {
+    /** Returns the command line that starts the program {@code orders-VARIANT}. */
+    static List<String> onCurrentBuild(RecordedReleaseFiles release, String variant) throws IOException {
         return command(release, variant, RecordedReleaseFiles.currentClassPath(), MAIN_CLASS);
     }
 
     private static List<String> command(
-            RecordedReleaseFiles release, String variant, List<Path> libraries, String mainClass) {
+            RecordedReleaseFiles release, String variant, List<Path> libraries, String mainClass) throws IOException {
         List<Path> jars = new ArrayList<>(libraries);
-        jars.add(release.folder().resolve("programs/orders-" + variant + ".jar"));
+        String jar = "programs/orders-" + variant + ".jar";
+        jars.add(release.has(jar) ? release.folder().resolve(jar) : compile(release, variant, libraries));
         return RecordedReleaseFiles.javaCommand(jars, mainClass);
+    }
+
+    /** Compiles a program of {@code programs.zip}, and returns the folder of its classes. */
+    private static Path compile(RecordedReleaseFiles release, String variant, List<Path> libraries) throws IOException {
+        Path sources = Files.createTempDirectory(RepositoryPaths.resolve("testing/released/target"), "programs");
+        release.unzip("programs.zip", sources);
+        Path program = sources.resolve("orders-" + variant);
+        String classPath = libraries.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+        String source = program.resolve("Orders.java").toString();
+        assertEquals(
+                0,
+                ToolProvider.getSystemJavaCompiler()
+                        .run(
+                                null,
+                                null,
+                                null,
+                                "-parameters",
+                                "-proc:none",
+                                "-cp",
+                                classPath,
+                                "-d",
+                                program.toString(),
+                                source));
+        return program;
     }
 
     /** A release's {@code libraries.txt} lists only the clone's libraries, so the others come from the current build. */
