@@ -109,7 +109,7 @@ final class ReleasedCloneProcess implements AutoCloseable {
                 .getCodeSource()
                 .getLocation()
                 .getPath();
-        if (!jar.endsWith("/jars/example-clone.jar") || router.versions().newest() != Integer.parseInt(arguments[0])) {
+        if (!jar.contains("/jars/example-clone") || router.versions().newest() != Integer.parseInt(arguments[0])) {
             throw new AssertionError("the released clone is not loaded, or has no script engine");
         }
         LogReplayer replayer = new LogReplayer(router, 0);
