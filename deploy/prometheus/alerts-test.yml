@@ -38,6 +38,8 @@ tests:
         values: 1x9 0x5
       - series: huck_problems{instance="b", kind="slow_disk"}
         values: 1x9 0x5
+      - series: huck_problems{instance="b", kind="restored"}
+        values: 1x9 0x5
       - series: huck_problems{instance="b", kind="down"}
         values: 1x15
       - series: huck_can_stop{instance="a"}
@@ -55,6 +57,8 @@ tests:
           - labels: '{alertname="HuckNodeMustNotStop", instance="a"}'
             value: 1
           - labels: '{alertname="HuckDiskRefusesWrites", kind="disk_full"}'
+            value: 1
+          - labels: '{alertname="HuckRestoreWaits", kind="restored"}'
             value: 1
           - labels: '{alertname="HuckProblem", kind="slow_disk"}'
             value: 1

@@ -63,9 +63,17 @@ groups:
           summary: "a disk is so full that writes get OOM"
           description: "RAFT HEALTH names the node. Delete data, free some space, or move to a larger disk."
 
+      - alert: HuckRestoreWaits
+        expr: max without (instance) (huck_problems{kind="restored"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "the restored cluster runs no leader task and writes no backup"
+          description: "If this cluster replaces the old one, stop the old one, and send RAFT RELEASE."
+
       # The excluded kinds have alerts of their own.
       - alert: HuckProblem
-        expr: max without (instance) (huck_problems{kind!~"down|link|large_packets|disk_full|snapshots|backups"}) > 0
+        expr: max without (instance) (huck_problems{kind!~"down|link|large_packets|disk_full|snapshots|backups|restored"}) > 0
         for: 5m
         labels: {severity: warning}
         annotations:

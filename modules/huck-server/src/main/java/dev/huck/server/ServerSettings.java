@@ -162,6 +162,7 @@ final class ServerSettings {
         ifSet(Setting.RESTORE, value -> options.restore(value.asBackupPath()));
         ifSet(Setting.RESTORE_BEFORE, value -> options.restoreBefore(restorePoint(value)));
         ifSet(Setting.RESTORE_NODES, value -> options.restoreNodes(value.asInt(1, 10_000)));
+        ifSet(Setting.RESTORE_RELEASE, value -> options.restoreRelease(value.asBoolean()));
         ifSet(Setting.BACKUP_DIR, value -> options.backupDirectory(value.asBackupPath()));
         ifSet(Setting.BACKUP_INTERVAL, value -> options.backupInterval(value.asDuration()));
         // A number of seconds that is taken for milliseconds would delete the backups early.

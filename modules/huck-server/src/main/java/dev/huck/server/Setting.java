@@ -32,6 +32,7 @@ enum Setting {
     RESTORE("path", "with an empty directory, create a new cluster from this backup file or folder of backups"),
     RESTORE_BEFORE("point", "restore only the commands before this time or position (see huck-log commands)"),
     RESTORE_NODES("count", "spread the restored groups over this many nodes, which all read the backups"),
+    RESTORE_RELEASE("", "let the restored cluster run leader tasks and write backups without RAFT RELEASE"),
     BACKUP_DIR("path", "write backups and the log to this folder or s3://bucket/prefix; nodes may share it"),
     BACKUP_INTERVAL("time", "time between full backups (default: 6h)"),
     BACKUP_RETENTION("time", "how far back the backups must reach; older files are deleted (default: 7d)"),

@@ -28,6 +28,8 @@ public record NodeProblem(Kind kind, String node, String description) {
         SNAPSHOTS,
         /** The node fails to write backups or to archive the log. */
         BACKUPS,
+        /** The cluster was restored, and runs no leader task and writes no backup until {@code RAFT RELEASE}. */
+        RESTORED,
         /** The node's clock differs from the majority of the cluster's clocks. */
         CLOCK,
         /** Replicated time is ahead of the cluster's clocks, because they were set back. */

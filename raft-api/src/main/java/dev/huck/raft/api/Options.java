@@ -598,7 +598,7 @@ public final class Options {
     /**
      * A backup from which to start a new cluster with the backup's data, replicated time and client sessions: a
      * snapshot file of any node, or a {@link #backupDirectory}. The backup is used only if the directory is empty; if
-     * the directory has data that was not restored, the node does not start. The other nodes then join with empty
+     * the directory has data that was not restored from this path and point, the node does not start. The other nodes then join with empty
      * directories.
      *
      * <p>A cluster with {@link Groups} is restored from a {@link #backupDirectory}, or from the folder that
@@ -616,6 +616,16 @@ public final class Options {
     /** @return the point before which the {@link #restore} of a folder ends; by default, the end of the archived log */
     public Optional<RestorePoint> restoreBefore() {
         return Optional.ofNullable(values.restoreBefore);
+    }
+
+    /**
+     * Whether a {@link #restore} releases the new cluster at once. Otherwise the cluster runs no {@link LeaderTask} and writes no
+     * scheduled backup until an administrator sends {@code RAFT RELEASE}, so that a rehearsal does not act on other systems.
+     *
+     * @return false by default
+     */
+    public boolean restoreRelease() {
+        return values.restoreRelease;
     }
 
     /**
@@ -777,6 +787,7 @@ public final class Options {
         private @Nullable Path restore;
         private @Nullable RestorePoint restoreBefore;
         private int restoreNodes;
+        private boolean restoreRelease;
         private @Nullable Path backupDirectory;
         private Duration backupInterval = Duration.ofHours(6);
         private Duration backupRetention = Duration.ofDays(7);
@@ -859,6 +870,7 @@ public final class Options {
             this.restore = other.restore;
             this.restoreBefore = other.restoreBefore;
             this.restoreNodes = other.restoreNodes;
+            this.restoreRelease = other.restoreRelease;
             this.backupDirectory = other.backupDirectory;
             this.backupInterval = other.backupInterval;
             this.backupRetention = other.backupRetention;
@@ -992,6 +1004,12 @@ public final class Options {
         /** Sets {@link Options#restoreNodes}; 0 for the default. */
         public Builder restoreNodes(int value) {
             this.restoreNodes = value;
+            return this;
+        }
+
+        /** Sets {@link Options#restoreRelease}. */
+        public Builder restoreRelease(boolean value) {
+            this.restoreRelease = value;
             return this;
         }
 
@@ -1478,6 +1496,7 @@ public final class Options {
                     zone == null || zone.matches("[\\w.-]{1,63}"),
                     "zone must have 1 to 63 ASCII letters, digits, dots, dashes and underscores");
             check(leaderPriority >= 0 && leaderPriority <= 1000, "leaderPriority must be between 0 and 1000");
+            check(!restoreRelease || restore != null, "restoreRelease needs restore, which names the backups");
             check(restoreNodes >= 0, "restoreNodes must not be negative");
             check(restoreNodes == 0 || restore != null, "restoreNodes needs restore, which names the backups");
             check(

@@ -17,7 +17,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -150,6 +152,7 @@ class HeldRollingUpgradeIT {
             cluster.awaitVoters(2);
             place(a, "a", "b");
             assertHeld(b);
+            release(a, b);
             goBack(a);
             goBack(b);
             assertHasLastWrite(cluster.awaitLeader());
@@ -199,6 +202,19 @@ class HeldRollingUpgradeIT {
         return holdFile == null
                 ? node.withOption("--protocol-max", protocol)
                 : node.withoutOption("--config").withOption("--config", holdFile.toString());
+    }
+
+    /** Releases a restored cluster, whose nodes then take a snapshot that the release can read. */
+    private static void release(NodeProcess... nodes) throws Exception {
+        Map<NodeProcess, Object> snapshots = new HashMap<>();
+        for (NodeProcess node : nodes) {
+            assertTrue(String.valueOf(node.ask("RAFT", "HEALTH")).contains("RAFT RELEASE"));
+            snapshots.put(node, node.ask("RAFT", "SNAPSHOT", "LIST"));
+        }
+        assertEquals("OK", nodes[0].askWithRetry("RAFT", "RELEASE"));
+        for (NodeProcess node : nodes) {
+            Await.until("a snapshot", () -> !Objects.equals(snapshots.get(node), node.ask("RAFT", "SNAPSHOT", "LIST")));
+        }
     }
 
     private void goBack(NodeProcess node) throws Exception {

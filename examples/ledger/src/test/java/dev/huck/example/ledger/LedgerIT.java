@@ -176,6 +176,7 @@ class LedgerIT {
         client.call("RAFT", "SESSION", "OPEN"); // This write follows all those orders in the log.
         properties.addAll(List.of(
                 "--huck.node.restore=" + folder.resolve("backups"),
+                "--huck.node.restore-release=true",
                 "--huck.node.restore-before=" + client.lastIndex()));
         traffic.resume();
         pauseAndAudit("orders that will be undone");

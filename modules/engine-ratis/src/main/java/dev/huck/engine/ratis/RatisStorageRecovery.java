@@ -2,6 +2,7 @@ package dev.huck.engine.ratis;
 
 import dev.huck.engine.ratis.NodeIdentityFile.JoinMode;
 import dev.huck.raft.api.HuckException;
+import dev.huck.raft.core.backup.RestoreRecord;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.runtime.EngineResources;
@@ -37,6 +38,10 @@ record RatisStorageRecovery(EngineResources resources) {
                     null);
         }
         boolean isNew = identity.cluster() == null;
+        RestoreRecord restore = new RestoreRecord(resources.environment().disk(), resources.options());
+        if (!isNew && resources.options().restore().isPresent()) {
+            restore.requireSame();
+        }
         SnapshotStore snapshots = openSnapshots(isNew);
         // A node that has accepted an invitation has deleted its log, but still has the state of its old cluster.
         boolean isAboutToJoin = identity.origin() != JoinMode.CREATED
@@ -44,6 +49,9 @@ record RatisStorageRecovery(EngineResources resources) {
                 && Files.notExists(resources.options().directory().resolve(RatisServer.LOG_FOLDER));
         recoverState(snapshots, isNew || isAboutToJoin, identity.cluster());
         restoreIfRequested(snapshots, isNew);
+        if (isNew && resources.options().restore().isPresent()) {
+            restore.write();
+        }
         if (isNew && resources.options().join().isEmpty()) {
             identity.setCluster(UUID.randomUUID(), JoinMode.CREATED);
         }

@@ -99,7 +99,8 @@ class BackupHistoriesTest {
         awaitVerified("");
         cluster.stop("a");
         Path former = child(backups, "[0-9a-f]{16}");
-        Node restored = cluster.start("b", options -> options.restore(backups).backupDirectory(backups));
+        Node restored = cluster.start(
+                "b", options -> options.restore(backups).restoreRelease(true).backupDirectory(backups));
         awaitVerified("is the current cluster's folder. For another cluster, name one of [" + former);
         String current = String.format(Locale.ROOT, "%016x", restored.status().clusterId());
         assertTrue(HuckLogInvocation.of("info", backups).lines().get(0).endsWith(current));

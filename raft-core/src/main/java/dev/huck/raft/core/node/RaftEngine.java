@@ -68,7 +68,7 @@ public final class RaftEngine implements Engine {
                     throw new HuckException.StartFailed("ERR " + NodeFile.LOST, null);
                 }
                 NodeStartup.checkOptions(options, record, copies.hasGroups());
-                BackupRestorer.checkExistingNode(disk, options);
+                BackupRestorer.checkExistingNode(disk, options, record);
             } else if (options.restore().isEmpty() && !disk.list("snapshots").isEmpty()) {
                 throw new HuckException.StartFailed("ERR " + NodeFile.MISSING, null);
             }

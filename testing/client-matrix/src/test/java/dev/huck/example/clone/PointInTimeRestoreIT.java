@@ -255,6 +255,7 @@ class PointInTimeRestoreIT {
                 old.toString(),
                 "--restore-before",
                 mistake,
+                "--restore-release",
                 "--backup-dir",
                 backups.toString())) {
             startRestored(engine, cluster);

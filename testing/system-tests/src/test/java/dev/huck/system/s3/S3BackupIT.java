@@ -139,7 +139,8 @@ class S3BackupIT {
             Files.write(backup.resolveSibling("-" + i), new byte[0]);
         }
         for (String source : List.of(backups.toString(), manual)) {
-            try (NodeProcess node = node("new" + source.length(), "--restore", source, "--backup-dir", backups)) {
+            try (NodeProcess node =
+                    node("new" + source.length(), "--restore", source, "--restore-release", "--backup-dir", backups)) {
                 node.jvm(readOnlyFlags()).start();
                 assertEquals(49 + value, node.askWithRetry("GET", 49));
                 assertEquals(source.equals(manual) ? 50L : 51L, node.ask("DBSIZE"));

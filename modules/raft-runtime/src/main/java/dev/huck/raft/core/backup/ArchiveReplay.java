@@ -15,6 +15,7 @@ import dev.huck.raft.core.platform.storage.BackupFile;
 import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
+import dev.huck.raft.core.server.acl.AclUserTable;
 import dev.huck.raft.core.server.apply.LogReplayer;
 import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.core.server.machine.ReplicatedState;
@@ -28,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -59,6 +61,7 @@ final class ArchiveReplay {
     private List<DirectoryDamage> damages = List.of();
     private BooleanSupplier isCancelled = () -> false;
     private Consumer<Machine> check = machine -> {};
+    private UnaryOperator<AclUserTable> users = UnaryOperator.identity();
     private long reportedAt;
 
     /** The refusal of a point outside the archive. */
@@ -93,6 +96,12 @@ final class ArchiveReplay {
     /** Passes the state machine to a check once the replay has ended. */
     ArchiveReplay checkWith(Consumer<Machine> resultCheck) {
         check = resultCheck;
+        return this;
+    }
+
+    /** Replaces the users once the replay has ended. The replayed commands are checked against the users of their time. */
+    ArchiveReplay replaceUsers(UnaryOperator<AclUserTable> replacement) {
+        users = replacement;
         return this;
     }
 
@@ -158,6 +167,7 @@ final class ArchiveReplay {
             }
         }
         check.accept(state.machine());
+        state.clients().users().set(users.apply(state.users()));
         return state.saveReplay();
     }
 

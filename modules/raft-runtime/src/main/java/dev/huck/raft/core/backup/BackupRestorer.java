@@ -26,8 +26,6 @@ import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
 import dev.huck.raft.core.server.machine.MachineSource;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
@@ -37,22 +35,19 @@ import org.slf4j.Logger;
  *
  * <p>The file {@code node} is written last. Until that file exists, the restore can be repeated after a crash, and a
  * start without the backup is refused. The file {@code node.restored} says which backup the directory comes from, so
- * that a node can be started again with the same options.
+ * that an interrupted restore is not continued with another.
  */
 public final class BackupRestorer {
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     private static final String ORIGIN = "node.restored";
     private static final String BOOTSTRAP_ORIGIN = "bootstrap";
-    private static final int MAX_ORIGIN_BYTES = 200;
 
     private final NodeEnvironment environment;
     private final Options options;
-    private final BackupSource source;
 
-    private BackupRestorer(NodeEnvironment environment, Options options, Path path) {
+    private BackupRestorer(NodeEnvironment environment, Options options) {
         this.environment = environment;
         this.options = options;
-        this.source = new BackupSource(path);
     }
 
     /**
@@ -66,22 +61,25 @@ public final class BackupRestorer {
     public static void restoreIfRequested(NodeEnvironment environment, String address, RestoreInput input)
             throws IOException {
         Options options = input.options();
-        Path path = options.restore().orElse(null);
-        if (path == null) {
+        if (options.restore().isEmpty()) {
             return;
         }
-        BackupRestorer restore = new BackupRestorer(environment, options, path);
+        BackupRestorer restore = new BackupRestorer(environment, options);
         try (NodeFile node = NodeFile.open(environment.disk())) {
             NodeRecord record = node.record();
+            if (record != null) {
+                checkExistingNode(environment.disk(), options, record);
+                if (record.clusterId() == 0 || !new RestoreRecord(environment.disk(), options).exists()) {
+                    restore.recordOptions();
+                }
+            }
             if (record == null && options.expect() > 0) {
                 // Only the node that is elected to create the cluster restores the backup, when it is opened again.
                 restore.writeOrigin(BOOTSTRAP_ORIGIN);
-            } else if (record != null && restore.origin().isEmpty()) {
-                throw alreadyHasData(options, path);
+                restore.recordOptions();
             } else if (record == null || isElectedFounder(environment.disk(), record)) {
                 try {
-                    input.restoreWith(file -> new BackupRestorer(environment, options, file)
-                            .restoreInto(node, address, input.machines()));
+                    input.restoreWith(backup -> restore.restoreInto(backup, node, address, input.machines()));
                 } catch (IOException | RuntimeException e) {
                     AuditLog.writeRestore(options, e);
                     throw e;
@@ -103,14 +101,16 @@ public final class BackupRestorer {
         return vote != null && vote.createsCluster();
     }
 
-    private void restoreInto(NodeFile node, String address, MachineSource machines) throws IOException {
+    private void restoreInto(PreparedBackup prepared, NodeFile node, String address, MachineSource machines)
+            throws IOException {
+        BackupSource source = prepared.source();
         Disk disk = environment.disk();
         try (Disk.File file = source.open();
                 SnapshotStore snapshots = SnapshotStore.open(disk, Integer.MAX_VALUE)) {
             BackupFile backup = source.check(file);
             SnapshotInfo info = backup.info();
-            List<Command> first = load(backup, machines.getEmpty());
-            boolean interrupted = origin().equals(id(info));
+            List<Command> first = load(source, backup, machines.getEmpty());
+            boolean interrupted = RestoreRecord.readText(disk, ORIGIN).equals(prepared.id(info));
             if (!interrupted && !snapshots.all().isEmpty()) {
                 throw source.refused("the directory " + options.directory() + " is not empty: choose another");
             }
@@ -126,8 +126,9 @@ public final class BackupRestorer {
                     // do.
                     return;
                 }
-                writeOrigin(id(info));
-                backup.copyTo(snapshots);
+                writeOrigin(prepared.id(info));
+                recordOptions();
+                prepared.save(backup, snapshots);
                 node.write(write(log, info, address, first));
             }
             LOG.info(
@@ -138,7 +139,7 @@ public final class BackupRestorer {
     }
 
     /** Loads the backup into a state machine, and returns the commands that must precede those of all clients. */
-    private List<Command> load(BackupFile backup, Machine machine) throws IOException {
+    private List<Command> load(BackupSource source, BackupFile backup, Machine machine) throws IOException {
         List<Command> first = new ArrayList<>();
         source.loadIntoMachine(backup, machine).ifPresent(first::add);
         if (!environment.formerLease().isZero()) {
@@ -191,38 +192,29 @@ public final class BackupRestorer {
         return info.position().term() + "-" + info.position().index() + "-" + info.stamp() + "-" + info.digest();
     }
 
-    /** Refuses {@code --restore} for the directory of a node that no restore has created. Changes nothing. */
-    public static void checkExistingNode(Disk disk, Options options) throws IOException {
-        if (options.restore().isPresent() && !disk.list("").contains(ORIGIN)) {
-            throw alreadyHasData(options, options.restore().get());
+    /** Refuses {@code --restore} for the directory of a node, unless that restore has created it. Changes nothing. */
+    public static void checkExistingNode(Disk disk, Options options, NodeRecord node) throws IOException {
+        if (options.restore().isEmpty()) {
+            return;
         }
-    }
-
-    private static HuckException alreadyHasData(Options options, Path backup) {
-        return new BackupSource(backup)
-                .refused("the directory " + options.directory()
-                        + " already has data: omit --restore to continue with it, or choose an empty directory");
-    }
-
-    private String origin() throws IOException {
-        Disk disk = environment.disk();
-        if (!disk.list("").contains(ORIGIN)) {
-            return "";
+        RestoreRecord recorded = new RestoreRecord(disk, options);
+        if (RestoreRecord.readText(disk, ORIGIN).isEmpty()) {
+            throw recorded.alreadyHasData("");
         }
-        try (Disk.File file = disk.open(ORIGIN)) {
-            byte[] bytes = new byte[MAX_ORIGIN_BYTES];
-            return new String(bytes, 0, Math.max(0, file.read(0, bytes, 0, bytes.length)), StandardCharsets.UTF_8);
+        // Until the cluster exists, the options may be corrected. Release 1.0.0 did not record them.
+        if (node.clusterId() != 0 && recorded.exists()) {
+            recorded.requireSame();
         }
     }
 
     private void writeOrigin(String id) throws IOException {
-        Disk disk = environment.disk();
-        byte[] bytes = id.getBytes(StandardCharsets.UTF_8);
-        try (Disk.File file = disk.open(ORIGIN)) {
-            file.truncate(0);
-            file.write(0, bytes, 0, bytes.length);
-            file.force();
+        RestoreRecord.writeText(environment.disk(), ORIGIN, id);
+    }
+
+    /** A replica gets the path of its backup from its node, and that path changes when the node's directory is moved. */
+    private void recordOptions() throws IOException {
+        if (environment.replica() == null) {
+            new RestoreRecord(environment.disk(), options).write();
         }
-        disk.forceFolder("");
     }
 }

@@ -4,29 +4,21 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.VersionRange;
-import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.jvm.ReadOnlyDisk;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.BackupFile;
 import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
-import dev.huck.raft.core.platform.storage.SnapshotStore;
-import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.core.server.machine.ReplicatedClientState;
 import dev.huck.raft.core.server.machine.ReplicatedState;
 import dev.huck.raft.core.server.program.IncompatibleProgramException;
 import dev.huck.raft.core.server.program.SchemaTable;
 import java.io.DataInput;
-import java.io.DataOutput;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 
@@ -76,44 +68,6 @@ public record BackupSource(Path path) {
             throw e;
         } catch (IOException | RuntimeException e) {
             throw unreadable(e);
-        }
-    }
-
-    /** Saves the backup as a snapshot of term 0. It keeps its index, from which the state machine may have derived numbers. */
-    public void saveWithoutTerm(MachineSource machines, SnapshotStore to) throws IOException {
-        try (Disk.File file = open()) {
-            BackupFile backup = check(file);
-            SnapshotStore.SnapshotInfo info = backup.info();
-            loadIntoMachine(backup, machines.getEmpty());
-            to.save(
-                    new LogPosition(info.position().index(), 0),
-                    withoutStoreIds(info.configuration()),
-                    info.stamp(),
-                    info.digest(),
-                    out -> backup.read(in -> copy(in, out)));
-        }
-    }
-
-    /**
-     * Keeps the settings and versions, but makes sure that no node finds itself among the members. A node of a running cluster may
-     * have the store id that it had in the backup, and would take the restore for finished.
-     */
-    private static Configuration withoutStoreIds(Configuration old) {
-        List<Member> members = new ArrayList<>();
-        for (Member each : old.members()) {
-            members.add(new Member(
-                    members.size() + 1L, each.nodeId(), each.address(), each.votingStatus(), each.versions()));
-        }
-        return new Configuration(old.index(), members, old.settings(), old.machine());
-    }
-
-    private static void copy(DataInput in, DataOutput out) throws IOException {
-        try {
-            while (true) {
-                out.writeByte(in.readByte());
-            }
-        } catch (EOFException end) {
-            // A DataInput signals its end only by this exception.
         }
     }
 

@@ -63,7 +63,7 @@ public record GroupBackupLoader(
             ShardTable shards,
             RestoreSource source,
             Supplier<? extends Machine> kind,
-            RestoreInput.FileRestorer result)
+            RestoreInput.Restorer<Path> result)
             throws IOException {
         Path path = locate(BackupStore.path(source.path()));
         Path work = options.directory().resolve(SCRATCH_FOLDER);

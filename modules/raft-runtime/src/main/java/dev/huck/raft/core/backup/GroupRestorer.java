@@ -9,11 +9,8 @@ import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.model.group.RestoreSource;
 import dev.huck.raft.core.model.group.ShardTable;
-import dev.huck.raft.core.platform.env.Disk;
-import dev.huck.raft.core.platform.jvm.FileSystemDisk;
 import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.logging.EngineLogger;
-import dev.huck.raft.core.platform.storage.SnapshotStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +35,6 @@ final class GroupRestorer {
 
     private final RestoreInput input;
     private final Options options;
-    private final Path scratch;
     private final @Nullable Path folder;
     private final RestoredGroupFiles files;
     private final Set<String> emptied = new TreeSet<>();
@@ -46,27 +42,25 @@ final class GroupRestorer {
     private final @Nullable RestorePlan plan;
 
     /**
-     * @param scratch a folder that the caller deletes
      * @param folder the default group's archive, or a {@link BackupSet}; null if a single file is restored
      * @param plan null unless the folder is an archive
      */
-    GroupRestorer(RestoreInput input, Path scratch, @Nullable Path folder, @Nullable RestorePlan plan) {
+    GroupRestorer(RestoreInput input, @Nullable Path folder, @Nullable RestorePlan plan) {
         this.plan = plan;
         this.input = input;
         this.options = input.options();
-        this.scratch = scratch;
         this.folder = folder;
         this.files = new RestoredGroupFiles(options.directory());
     }
 
     /**
-     * Returns the file from which the engine restores the default group. Its directory gives each group one new replica, on
+     * Returns the backup from which the engine restores the default group. Its directory gives each group one new replica, on
      * this node.
      *
      * @param backup the default group's backup
      * @throws HuckException.StartFailed if a group can't be restored
      */
-    Path prepare(Path backup) throws IOException {
+    PreparedBackup prepare(Path backup) throws IOException {
         BackupSource source = new BackupSource(backup);
         GroupDirectory old = source.groups();
         String node = options.id().orElse(input.address());
@@ -79,22 +73,13 @@ final class GroupRestorer {
                     + ". Restore a folder that RAFT GROUP BACKUP or --backup-dir has written, or a folder with this file as"
                     + " default.backup and a file NAME.backup for each other group");
         }
-        if (!old.isInUse()) {
-            return backup;
-        }
         if (!sources.isEmpty()) {
             LOG.info(
                     "the groups are restored once the cluster has {} nodes, or after RAFT GROUP REBALANCE",
                     options.restoreNodes());
         }
-        GroupDirectory restored = old.restoredOn(node, emptied, sources);
-        Path rewritten = scratch.resolve("rewritten");
-        try (Disk.File file = source.open();
-                FileSystemDisk disk = new FileSystemDisk(rewritten);
-                SnapshotStore store = SnapshotStore.open(disk, 1)) {
-            return rewritten.resolve(
-                    source.check(file).copyWithGroups(restored, store).name());
-        }
+        return new PreparedBackup(
+                source, old.isInUse() ? old.restoredOn(node, emptied, sources) : old, !options.restoreRelease());
     }
 
     private void prepareGroups(Path from, GroupDirectory old, GroupDirectory restored) throws IOException {

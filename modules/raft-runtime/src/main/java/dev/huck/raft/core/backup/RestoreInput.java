@@ -34,18 +34,18 @@ public record RestoreInput(
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     private static final String SCRATCH_FOLDER = "snapshots.replay";
 
-    /** Restores a backup file. */
+    /** Restores a backup. */
     @FunctionalInterface
-    public interface FileRestorer {
-        void restore(Path file) throws IOException;
+    public interface Restorer<T> {
+        void restore(T backup) throws IOException;
     }
 
     /**
-     * Passes the default group's backup file to a restorer.
+     * Passes the default group's backup to a restorer.
      *
      * @throws HuckException.StartFailed if the backups can't supply the requested state
      */
-    public void restoreWith(FileRestorer restorer) throws IOException {
+    public void restoreWith(Restorer<PreparedBackup> restorer) throws IOException {
         Path path = options.restore().orElseThrow();
         BackupSet set = new BackupSet(path);
         boolean isArchive = Files.isDirectory(path) && !set.exists();
@@ -58,14 +58,17 @@ public record RestoreInput(
             restorer.restore(
                     isArchive
                             ? replay(path, scratch)
-                            : new GroupRestorer(this, scratch, set.exists() ? path : null, null)
+                            : new GroupRestorer(this, set.exists() ? path : null, null)
                                     .prepare(set.exists() ? set.fileOf(Groups.DEFAULT) : path));
         } finally {
             FileSystemDisk.deleteAll(scratch);
         }
+        if (!options.restoreRelease()) {
+            LOG.warn("the restored cluster runs no leader task and writes no backup, until it gets RAFT RELEASE");
+        }
     }
 
-    private Path replay(Path path, Path scratch) {
+    private PreparedBackup replay(Path path, Path scratch) {
         try {
             ArchiveFolder archive = ArchiveFolder.find(path)
                     .orElseThrow(() -> new IOException("it is not a file, nor a folder that --backup-dir has written"));
@@ -73,8 +76,9 @@ public record RestoreInput(
             RestorePlan plan = new RestorePlan(archive, options.restoreBefore().orElse(null));
             plan.settle();
             Path file = new ArchiveReplay(archive, endOfDefaultGroup(plan))
+                    .replaceUsers(ArchivedUsers.atEndOf(archive)::replace)
                     .runInto(scratch.resolve("replayed"), machines, nodeCommands);
-            Path prepared = new GroupRestorer(this, scratch, archive.path(), plan).prepare(file);
+            PreparedBackup prepared = new GroupRestorer(this, archive.path(), plan).prepare(file);
             plan.report();
             return prepared;
         } catch (IOException e) {

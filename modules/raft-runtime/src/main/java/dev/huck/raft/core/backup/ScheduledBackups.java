@@ -13,6 +13,7 @@ import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.machine.RestoreHold;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -50,6 +51,7 @@ public final class ScheduledBackups implements Backups {
     private final Options options;
     private final ClusterAdmin admin;
     private final Supplier<GroupDirectory> directory;
+    private final Supplier<RestoreHold.Status> restoreHold;
     private final ArchiveQueue queue;
     private final GroupBackups home;
 
@@ -79,6 +81,7 @@ public final class ScheduledBackups implements Backups {
         this.admin = admin;
         this.formerArchives = new FormerArchives(options.backupInterval(), options.backupRetention(), System::nanoTime);
         this.directory = runner.directory()::get;
+        this.restoreHold = runner.directory()::restoreHold;
         this.queue = new ArchiveQueue(Math.min(MAX_QUEUE_BYTES, host.budget().limit() / 2));
         this.home = new GroupBackups(
                 this,
@@ -157,6 +160,10 @@ public final class ScheduledBackups implements Backups {
     /** Reports the first group whose backups fail, or else the default group. */
     @Override
     public Health.Check check() {
+        if (restoreHold.get() == RestoreHold.Status.HELD) {
+            // The hold is a problem of its own kind.
+            return new Health.Check(Health.BACKUPS, true, "none is written before RAFT RELEASE");
+        }
         return groups.stream()
                 .map(GroupBackups::check)
                 .filter(check -> !check.passed())
@@ -212,7 +219,8 @@ public final class ScheduledBackups implements Backups {
     }
 
     private void archive() {
-        while (admin.status().clusterId() == 0) {
+        // Until a restored cluster is released, its entries wait as they do while the folder fails.
+        while (admin.status().clusterId() == 0 || restoreHold.get() != RestoreHold.Status.RELEASED) {
             if (home.isStopped()) {
                 return;
             }

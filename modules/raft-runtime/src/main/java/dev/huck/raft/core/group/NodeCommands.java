@@ -13,7 +13,8 @@ final class NodeCommands {
     static boolean includes(Command command, @Nullable Machine selected) {
         return switch (command.name()) {
             case "acl", "shutdown", "sentinel", "cluster", "ping", "echo", "time", "version" -> true;
-            case "raft" -> command.count() > 0 && (command.is(0, "group") || command.is(0, "read"));
+            case "raft" ->
+                command.count() > 0 && (command.is(0, "group") || command.is(0, "read") || command.is(0, "release"));
             case "config" ->
                 command.count() < 2
                         || selected == null

@@ -84,7 +84,9 @@ final class ReplicaFolders {
             if (Files.exists(backup)) {
                 // The replica's file does not name it as the founder, so it can't found the group without the backup.
                 identity = identity.asFounder();
-                options = options.toBuilder().restore(backup).build();
+                // Only the default group has a hold, which covers all groups.
+                options =
+                        options.toBuilder().restore(backup).restoreRelease(true).build();
             }
             if (expected == null && identity.isFounder() && node.engine().wouldStoreSettings(folder.disk())) {
                 // A crash has interrupted the founding. The cluster's settings are known only with the directory.

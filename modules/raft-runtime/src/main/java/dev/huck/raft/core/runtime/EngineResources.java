@@ -76,7 +76,7 @@ public record EngineResources(
 
     /** Makes the backup that the options name the first snapshot, with term 0, for an engine that counts terms anew. */
     public void restoreAsSnapshot(SnapshotStore to) throws IOException {
-        restoreInput().restoreWith(file -> new BackupSource(file).saveWithoutTerm(machines, to));
+        restoreInput().restoreWith(backup -> backup.saveWithoutTerm(machines, to));
     }
 
     /** Returns the first command to apply if the newest snapshot comes from {@link #restoreAsSnapshot}. */

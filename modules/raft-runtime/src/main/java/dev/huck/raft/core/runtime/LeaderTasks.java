@@ -4,6 +4,7 @@ import dev.huck.raft.api.Client;
 import dev.huck.raft.api.LeaderTask;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.core.platform.logging.EngineLogger;
+import dev.huck.raft.core.server.machine.RestoreHold;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,8 @@ final class LeaderTasks implements LeaderTaskRunner.Leadership {
 
     /** Registers a task, and returns an action that cancels the task. */
     Runnable add(LeaderTask task) {
-        LeaderTaskRunner runner = new LeaderTaskRunner(Objects.requireNonNull(task, "task"), this, RETRY_DELAY);
+        LeaderTaskRunner runner = new LeaderTaskRunner(
+                Objects.requireNonNull(task, "task"), new ServingLeadership(this, () -> true), RETRY_DELAY);
         supervise(runner, runner);
         return runner::cancel;
     }
@@ -113,6 +115,11 @@ final class LeaderTasks implements LeaderTaskRunner.Leadership {
         return !runners.isEmpty();
     }
 
+    /** Whether the cluster may act on other systems. */
+    private boolean isReleased() {
+        return clients.get().runner().directory().restoreHold() == RestoreHold.Status.RELEASED;
+    }
+
     /** Makes all runners interrupt their tasks and end. Allocates no memory. */
     void stop() {
         isStopping = true;
@@ -135,7 +142,7 @@ final class LeaderTasks implements LeaderTaskRunner.Leadership {
         return runners.values().stream().map(Queue::peek).anyMatch(first -> first != null && !first.isOwnThread());
     }
 
-    /** The leadership of a replica, which counts only while the replica serves and its node runs. */
+    /** The leadership of a replica, which counts only while the replica serves, its node runs, and no restore holds the cluster. */
     private final class ServingLeadership implements LeaderTaskRunner.Leadership {
         private final LeaderTaskRunner.Leadership replica;
         private final BooleanSupplier isServing;
@@ -147,7 +154,7 @@ final class LeaderTasks implements LeaderTaskRunner.Leadership {
 
         @Override
         public long leaderTerm() {
-            return isServing.getAsBoolean() ? replica.leaderTerm() : 0;
+            return isReleased() && isServing.getAsBoolean() ? replica.leaderTerm() : 0;
         }
 
         @Override

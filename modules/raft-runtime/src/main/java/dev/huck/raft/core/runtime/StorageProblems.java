@@ -10,6 +10,7 @@ import dev.huck.raft.core.platform.jvm.ProblemSources;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.jvm.SlowSyncDetector;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.machine.RestoreHold;
 import dev.huck.raft.core.server.machine.StuckCommandDetector;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +45,12 @@ final class StorageProblems {
                             ? "The disk of node " + self
                                     + " is so full that the groups which it leads refuse writes that add data:"
                                     + " delete data, free some space, or move to a larger disk."
+                            : null);
+            problems.add(
+                    Kind.RESTORED,
+                    self -> runner.directory().restoreHold() == RestoreHold.Status.HELD
+                            ? "Node " + self + " belongs to a restored cluster, which waits: it runs no leader task and"
+                                    + " writes no backup. If this cluster replaces the old one, send RAFT RELEASE."
                             : null);
             problems.add(Kind.BACKUPS, self -> backups.get()
                     .filter(check -> !check.passed())

@@ -6,6 +6,7 @@ import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 
 /**
  * A copy of a snapshot file, outside of any node's directory. A line break at its end is ignored: {@code redis-cli} adds
@@ -62,6 +63,11 @@ public final class BackupFile {
         return SnapshotStore.info(SnapshotHeader.decode(SnapshotHeader.read(file, name), name), file.length(), name);
     }
 
+    /** Opens the content of a backup. Only what is read is verified. */
+    public static InputStream content(Disk.File file, String name) throws IOException {
+        return new SnapshotInputStream(file, name);
+    }
+
     /** Reads the directory of groups with which a backup begins, without verifying the rest of the file. */
     public static GroupDirectory readGroups(Disk.File file, String name) throws IOException {
         SnapshotInputStream in = new SnapshotInputStream(file, name);
@@ -71,25 +77,9 @@ public final class BackupFile {
                 : GroupDirectory.EMPTY;
     }
 
-    /**
-     * Saves a copy of this backup, which has a directory of groups, with another directory. The copy's digest depends on that
-     * directory, so a repeated restore never takes one copy for another.
-     */
-    public SnapshotInfo copyWithGroups(GroupDirectory groups, SnapshotStore to) throws IOException {
-        long digest = info.digest() ^ groups.toString().hashCode();
-        return to.save(info.position(), info.configuration(), info.stamp(), digest, out -> {
-            DataInputStream in = new DataInputStream(new SnapshotInputStream(file, info.name(), info.length()));
-            int tag = in.readByte();
-            if (!GroupDirectoryCodec.isTag(tag)) {
-                throw new IOException(info.name() + " has changed during the restore");
-            }
-            GroupDirectoryCodec.read(tag, in);
-            GroupDirectoryCodec.write(groups, out);
-            byte[] piece = new byte[CHUNK_BYTES];
-            for (int length = in.read(piece); length >= 0; length = in.read(piece)) {
-                out.write(piece, 0, length);
-            }
-        });
+    /** Opens the content, which begins with the client state. The stream needs no closing. */
+    public InputStream content() throws IOException {
+        return new SnapshotInputStream(file, info.name(), info.length());
     }
 
     private static boolean isLineBreak(Disk.File file, long position) throws IOException {

@@ -3,6 +3,7 @@ package dev.huck.raft.core.server.apply;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.server.machine.ReplicatedState;
+import dev.huck.raft.core.server.machine.RestoreHold;
 
 /**
  * The directory of groups that other threads see. It never reverts to an older version, although the state machine does
@@ -12,6 +13,7 @@ public final class PublishedGroupDirectory {
     private volatile GroupDirectory directory = GroupDirectory.EMPTY;
     private volatile Configuration.Settings settings = Configuration.Settings.DEFAULT;
     private volatile Configuration configuration = Configuration.EMPTY;
+    private volatile RestoreHold.Status restoreHold = RestoreHold.Status.UNKNOWN;
     private volatile Runnable listener = () -> {};
 
     /** State machine thread only. */
@@ -31,6 +33,11 @@ public final class PublishedGroupDirectory {
         return configuration.protocol();
     }
 
+    /** Returns whether the cluster waits for its release after a restore. Only the default group knows that. */
+    public RestoreHold.Status restoreHold() {
+        return restoreHold;
+    }
+
     /** Sets the task that the state machine thread runs after each change. */
     public void onChange(Runnable task) {
         listener = task;
@@ -44,6 +51,10 @@ public final class PublishedGroupDirectory {
         appliedIndex = state.index();
         if (configuration.index() != state.configuration().index()) {
             configuration = state.configuration();
+        }
+        if (restoreHold != RestoreHold.Status.RELEASED && appliedIndex > 0) {
+            restoreHold =
+                    state.clients().restoreHold().isHeld() ? RestoreHold.Status.HELD : RestoreHold.Status.RELEASED;
         }
         GroupDirectory applied = state.clients().groups().get();
         if (!directory.isSame(applied)) {

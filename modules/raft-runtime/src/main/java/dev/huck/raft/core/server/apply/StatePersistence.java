@@ -205,9 +205,10 @@ public final class StatePersistence {
         return isLogChecked;
     }
 
-    /** Requests a snapshot if the last entry has raised the state machine's version. */
+    /** Requests a snapshot if the last entry has raised the state machine's version, or has released a restored cluster. */
     void checkVersion() {
         versionSnapshots.onApplied(state.configuration());
+        versionSnapshots.onApplied(state.clients().restoreHold());
     }
 
     void commitIfDue(LogEntry entry) {

@@ -3,13 +3,15 @@ package dev.huck.raft.core.server.apply;
 import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.platform.logging.EngineLogger;
+import dev.huck.raft.core.server.machine.RestoreHold;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * Requests a snapshot when the state machine's version in use has risen, so that no replay needs the entries of the
- * older versions. State machine thread only.
+ * older versions. It does so too when a restored cluster is released, so that an earlier program, which can read neither the hold nor its
+ * release, may take over. State machine thread only.
  */
 final class VersionSnapshotTrigger {
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
@@ -19,6 +21,9 @@ final class VersionSnapshotTrigger {
     private int version;
     /** The configuration that has raised the version, until a snapshot includes it. Any thread may use it. */
     private final AtomicReference<@Nullable Configuration> unsaved = new AtomicReference<>();
+
+    /** The last entry that has released the cluster. Any thread may read it. */
+    private volatile long releaseIndex;
 
     VersionSnapshotTrigger(Replicator replicator) {
         this.replicator = replicator;
@@ -41,10 +46,18 @@ final class VersionSnapshotTrigger {
         }
     }
 
-    /** Asks again if the snapshot had begun before the version rose. Thread-safe. */
+    /** Looks at the hold after an entry was applied. */
+    void onApplied(RestoreHold hold) {
+        if (hold.releaseIndex() > releaseIndex) {
+            releaseIndex = hold.releaseIndex();
+            replicator.requestPersist();
+        }
+    }
+
+    /** Asks again if the snapshot had begun before the version rose, or before the release. Thread-safe. */
     void onSnapshotSaved(long index) {
         Configuration raised = unsaved.get();
-        if (raised != null && index < raised.index()) {
+        if (index < releaseIndex || (raised != null && index < raised.index())) {
             replicator.requestPersist();
         } else if (raised != null && unsaved.compareAndSet(raised, null)) {
             LOG.info("version {} is in use, and this node no longer needs the older versions", raised.machine());

@@ -50,6 +50,7 @@ final class RaftSubcommands {
         GroupCommands.declare(table);
         HealthCommands.declare(table);
         VersionCommands.declare(table);
+        ReleaseCommand.declare(table);
         CompareCommand.declare(table);
     }
 

@@ -6,6 +6,7 @@ import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.server.machine.InternalLogCommands;
 import dev.huck.raft.core.server.machine.ReplicatedState;
+import dev.huck.raft.core.server.machine.RestoreHold;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import java.util.ArrayList;
@@ -161,6 +162,7 @@ public final class ForwardedWriteTracker {
                 && command != null
                 && (InternalLogCommands.isPublish(command)
                         || InternalLogCommands.isUserChange(command)
+                        || RestoreHold.isRelease(command)
                         || command.name().equals(InternalLogCommands.CONFIG_SET));
     }
 

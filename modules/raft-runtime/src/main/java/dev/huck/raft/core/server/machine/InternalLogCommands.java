@@ -236,6 +236,9 @@ public final class InternalLogCommands {
             } else if (ReplicatedFeed.isChange(command)
                     && state.configuration().protocol() >= ReplicatedFeed.MIN_PROTOCOL) {
                 state.clients().feed().apply(command, reply);
+            } else if (RestoreHold.isRelease(command)) {
+                state.clients().restoreHold().release(context.index());
+                reply.ok();
             } else if (isCompare(command)) {
                 reply.integer(context.index());
             } else if (FailedStepCommand.decode(command) != null) {
@@ -248,25 +251,30 @@ public final class InternalLogCommands {
         }
     }
 
-    private static void users(Command command, ReplicatedState state, Reply reply) {
+    /** Returns the users after a command for which {@link #isUserChange} holds. */
+    public static AclUserTable changeUsers(AclUserTable before, Command command) throws AclRuleException {
         List<String> words = new ArrayList<>();
         for (int i = 2; i < command.count(); i++) {
             words.add(Latin1Strings.of(command.bytes(i)));
         }
+        if (command.is(1, "set") && words.size() > 1) {
+            return before.set(words.get(0), List.of(words.get(1).split(" ")), words.subList(2, words.size()));
+        } else if (command.is(1, "delete")) {
+            return before.delete(words);
+        } else if (command.is(1, "load")) {
+            return AclUserTable.of(words);
+        }
+        throw unknown();
+    }
+
+    private static void users(Command command, ReplicatedState state, Reply reply) {
         AclUserTable before = state.users();
         try {
-            if (command.is(1, "set") && words.size() > 1) {
-                List<String> base = List.of(words.get(1).split(" "));
-                state.users(before.set(words.get(0), base, words.subList(2, words.size())));
-                reply.ok();
-            } else if (command.is(1, "delete")) {
-                state.users(before.delete(words));
+            state.users(changeUsers(before, command));
+            if (command.is(1, "delete")) {
                 reply.integer(before.users().size() - state.users().users().size());
-            } else if (command.is(1, "load")) {
-                state.users(AclUserTable.of(words));
-                reply.ok();
             } else {
-                throw unknown();
+                reply.ok();
             }
         } catch (AclRuleException e) {
             reply.error("ERR " + e.getMessage());

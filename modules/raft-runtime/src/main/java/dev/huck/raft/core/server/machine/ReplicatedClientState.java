@@ -22,6 +22,7 @@ import java.util.Map;
  *
  * @param subscriberCounts the numbers of pub/sub subscribers
  * @param groups the other groups; empty except in the default group
+ * @param restoreHold whether a restored cluster waits for its release
  * @param schemas the schemas of the members' programs
  * @param timeLead how far replicated time is ahead of the clocks
  * @param feed the emitted events and their consumers
@@ -32,6 +33,7 @@ public record ReplicatedClientState(
         AppliedAclUserTable users,
         SubscriberCountTable subscriberCounts,
         AppliedGroupDirectory groups,
+        RestoreHold restoreHold,
         SchemaTable schemas,
         AppliedTimeLead timeLead,
         ReplicatedFeed feed) {
@@ -51,6 +53,7 @@ public record ReplicatedClientState(
                 new AppliedAclUserTable(AclUserTable.EMPTY),
                 new SubscriberCountTable(),
                 new AppliedGroupDirectory(GroupDirectory.EMPTY),
+                new RestoreHold(false),
                 new SchemaTable(),
                 new AppliedTimeLead(0),
                 new ReplicatedFeed());
@@ -63,10 +66,11 @@ public record ReplicatedClientState(
             AclUserTable users,
             Map<Long, SubscriberCountTable.MemberCounts> subscriberCounts,
             GroupDirectory groups,
+            boolean isHeld,
             SchemaTable schemas,
             long timeLead,
             Snapshot feed) {
-        /** Writes the groups, the lead, the feed, the schemas, the subscriber counts, the users, the blocked commands and the sessions, in this order. */
+        /** Writes the groups, the hold, the lead, the feed, the schemas, the subscriber counts, the users, the blocked commands and the sessions, in this order. */
         public void writeTo(DataOutput out) throws IOException {
             writeTo(out, false);
         }
@@ -74,6 +78,7 @@ public record ReplicatedClientState(
         /** Like {@link #writeTo(DataOutput)}, and says whether a {@link SnapshotWithTimers} follows. */
         void writeTo(DataOutput out, boolean hasTimers) throws IOException {
             GroupDirectoryCodec.write(groups, out);
+            RestoreHold.write(isHeld, out);
             AppliedTimeLead.write(timeLead, out);
             feed.writeTo(out);
             if (hasTimers) {
@@ -94,6 +99,7 @@ public record ReplicatedClientState(
                 users.get(),
                 subscriberCounts.capture(),
                 groups.get(),
+                restoreHold.isHeld(),
                 schemas.capture(),
                 timeLead.get(),
                 feed.capture());
@@ -110,6 +116,10 @@ public record ReplicatedClientState(
         GroupDirectory groups = GroupDirectory.EMPTY;
         if (GroupDirectoryCodec.isTag(format)) {
             groups = GroupDirectoryCodec.read(format, in);
+            format = in.readByte();
+        }
+        boolean isHeld = format == RestoreHold.FORMAT;
+        if (isHeld) {
             format = in.readByte();
         }
         long timeLead = 0;
@@ -151,6 +161,7 @@ public record ReplicatedClientState(
                 new AppliedAclUserTable(users),
                 subscriberCounts,
                 new AppliedGroupDirectory(groups),
+                new RestoreHold(isHeld),
                 schemas,
                 new AppliedTimeLead(timeLead),
                 feed);
