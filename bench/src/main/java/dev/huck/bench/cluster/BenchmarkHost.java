@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /** Reads the properties of the host that affect benchmark results, and finds free ports on it. */
 public final class BenchmarkHost {
@@ -66,6 +67,24 @@ public final class BenchmarkHost {
 
     static int freePort() throws IOException {
         return freePorts(1).get(0);
+    }
+
+    /** Returns the first of some consecutive free ports on the loopback interface. */
+    static int freeRange(int count) throws IOException {
+        while (true) {
+            int first = freePort();
+            if (IntStream.range(first, first + count).allMatch(BenchmarkHost::isFree)) {
+                return first;
+            }
+        }
+    }
+
+    private static boolean isFree(int port) {
+        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            return socket.isBound();
+        } catch (IOException | IllegalArgumentException e) {
+            return false;
+        }
     }
 
     /** The first line that a program prints, or "unknown" if it does not run. */

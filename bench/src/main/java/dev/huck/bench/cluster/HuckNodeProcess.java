@@ -30,10 +30,11 @@ public final class HuckNodeProcess implements ServerUnderTest, PausableServers {
             throws IOException {
         this.folder = folder;
         isSecure = options.contains("--tls-cert");
-        clusterPort = options.contains("--shards") ? BenchmarkHost.freePort() : 0;
+        int shards = options.contains("--shards") ? Integer.parseInt(options.get(options.indexOf("--shards") + 1)) : 0;
+        clusterPort = shards > 0 ? BenchmarkHost.freeRange(shards) : 0;
         process = launcher.node(folder, BenchmarkHost.freePort(), options).startedBy(children);
         if (clusterPort != 0) {
-            process.withOption("--cluster-port", "" + clusterPort);
+            process.withOption("--cluster-port", clusterPort + "-" + (clusterPort + shards - 1));
         }
         process.launch();
     }
@@ -48,9 +49,9 @@ public final class HuckNodeProcess implements ServerUnderTest, PausableServers {
         return process.address();
     }
 
-    /** Returns the address for cluster clients, which only a node with {@code --shards} has. */
-    public String clusterAddress() {
-        return process.host() + ":" + clusterPort;
+    /** Returns a shard's address for cluster clients, which only a node with {@code --shards} has. */
+    public String clusterAddress(int shard) {
+        return process.host() + ":" + (clusterPort + shard);
     }
 
     /** Opens a connection to the usual port, without TLS. */

@@ -70,7 +70,7 @@ final class ShardCosts {
         layout.awaitSettled();
         HuckNodeProcess leader = layout.leaders().get(0);
         int leaderIndex = cluster.nodes().indexOf(leader);
-        Cost direct = measure(context, cluster, leader.clusterAddress(), sets);
+        Cost direct = measure(context, cluster, leader.clusterAddress(0), sets);
         double followers =
                 direct.micros().stream().mapToDouble(Double::doubleValue).sum()
                         - direct.micros().get(leaderIndex);

@@ -16,6 +16,7 @@ import dev.huck.bench.scenarios.support.ShardLayout;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** Compares three shards, at both ports, with one group. Then optionally measures the {@link ShardCosts}. */
 final class ShardThroughputScenario implements ComparingScenario {
@@ -41,8 +42,9 @@ final class ShardThroughputScenario implements ComparingScenario {
             layout.awaitSettled();
             LoadProtocol sets = new PerTargetProtocol(layout.setsByShard(SETS));
             // If a shard's leader changes, the load fails with MOVED.
-            List<String> leaders = layout.leaders().stream()
-                    .map(HuckNodeProcess::clusterAddress)
+            List<HuckNodeProcess> masters = layout.leaders();
+            List<String> leaders = IntStream.range(0, SHARDS)
+                    .mapToObj(shard -> masters.get(shard).clusterAddress(shard))
                     .toList();
             BenchmarkSubject oneGroup = new ComparedLoad(LoadOperationMix.SET, SETS.pipeline()).on(plain);
             BenchmarkSubject clusterPort = new BenchmarkSubject(

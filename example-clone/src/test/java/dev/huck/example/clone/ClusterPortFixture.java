@@ -25,18 +25,16 @@ final class ClusterPortFixture implements AutoCloseable {
     static final List<String> KEY_OF_SHARD = List.of("b", "c", "a");
 
     final TestCluster cluster;
-    private final int portsPerNode;
     private final List<Integer> firstPorts = new ArrayList<>();
     private final List<RespTestClient> clients = new ArrayList<>();
 
     /** Starts the nodes, and waits until each shard has three replicas and a leader of its own. */
-    ClusterPortFixture(int nodes, int portsPerNode) throws Exception {
-        this(nodes, portsPerNode, options -> {});
+    ClusterPortFixture(int nodes) throws Exception {
+        this(nodes, options -> {});
     }
 
     /** @param more changes the options of each node */
-    ClusterPortFixture(int nodes, int portsPerNode, Consumer<Options.Builder> more) throws Exception {
-        this.portsPerNode = portsPerNode;
+    ClusterPortFixture(int nodes, Consumer<Options.Builder> more) throws Exception {
         cluster = TestCluster.of(nodes, CloneMachine::new)
                 .options(options -> more.accept(configure(options)))
                 .start();
@@ -54,12 +52,12 @@ final class ClusterPortFixture implements AutoCloseable {
     }
 
     private Options.Builder configure(Options.Builder options) {
-        int first = Ports.freeRange(portsPerNode);
+        int first = Ports.freeRange(SHARDS);
         firstPorts.add(first);
         return options.shards(SHARDS)
                 .id("n" + (firstPorts.size() - 1))
                 .durability(Durability.LOW)
-                .clusterPorts(first, first + portsPerNode - 1)
+                .clusterPorts(first, first + SHARDS - 1)
                 .electionTimeoutMin(Duration.ofMillis(1500))
                 .electionTimeoutMax(Duration.ofSeconds(2))
                 .leaderPatience(Duration.ofSeconds(20))
@@ -67,7 +65,7 @@ final class ClusterPortFixture implements AutoCloseable {
     }
 
     int port(int node, int shard) {
-        return firstPorts.get(node) + shard % portsPerNode;
+        return firstPorts.get(node) + shard;
     }
 
     RespTestClient connect(int node, int shard) throws IOException {

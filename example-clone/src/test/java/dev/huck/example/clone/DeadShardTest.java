@@ -1,6 +1,5 @@
 package dev.huck.example.clone;
 
-import static dev.huck.example.clone.ClusterPortFixture.SHARDS;
 import static dev.huck.example.clone.ClusterPortFixture.pipeline;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,8 +22,8 @@ class DeadShardTest {
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = new ClusterPortFixture(3, SHARDS, options -> options.leaderPatience(Duration.ofSeconds(1))
-                .requestTimeout(Duration.ofSeconds(4)));
+        nodes = new ClusterPortFixture(
+                3, options -> options.leaderPatience(Duration.ofSeconds(1)).requestTimeout(Duration.ofSeconds(4)));
         nodes.transfer(0, 0);
         nodes.transfer(1, 1);
         nodes.cluster

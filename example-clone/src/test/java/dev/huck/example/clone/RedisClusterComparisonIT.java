@@ -80,7 +80,7 @@ class RedisClusterComparisonIT {
         RequiredPrograms.requireRedis88();
         try (ReferenceRedisCluster redis = new ReferenceRedisCluster(folder);
                 ClusterPortFixture clone =
-                        new ClusterPortFixture(3, SHARDS, options -> options.electionTimeoutMax(ELECTION_TIMEOUT));
+                        new ClusterPortFixture(3, options -> options.electionTimeoutMax(ELECTION_TIMEOUT));
                 ClusterApplication ofRedis = new ClusterApplication(redis.portOfMaster(0));
                 ClusterApplication ofClone = new ClusterApplication(clone.port(0, 0))) {
             theirs = ofRedis;

@@ -208,7 +208,7 @@ class RedisFollowersIT {
     @Test
     void shardsOwnPortCanBeFollowedAndBackedUp() throws Exception {
         RequiredPrograms.requireRedis88();
-        ClusterPortFixture shards = open(new ClusterPortFixture(3, ClusterPortFixture.SHARDS));
+        ClusterPortFixture shards = open(new ClusterPortFixture(3));
         int master = shards.port(shards.leader(1), 1);
         ClusterPortFixture.pipeline(shards.connectToUsualPort(0), "MSET a in-shard-2 b in-shard-0 c in-shard-1");
         ReferenceRedisServer redis = follow("redis-server", master);

@@ -34,7 +34,7 @@ class ShardPortsTest {
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = new ClusterPortFixture(4, SHARDS);
+        nodes = new ClusterPortFixture(4);
         for (int shard = 0; shard < SHARDS; shard++) {
             groups().place("shard-" + shard, List.of("n0", "n1", "n2"))
                     .toCompletableFuture()

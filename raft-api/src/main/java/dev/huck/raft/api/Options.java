@@ -898,8 +898,7 @@ public final class Options {
         }
 
         /**
-         * Opens a second port on the node's host, at which the node appears to Redis Cluster clients as the master of all shards that
-         * it leads. Prefer {@link #clusterPorts}.
+         * Like {@link #clusterPorts}, for a cluster with one shard.
          *
          * @param value the port; 0, the default, for none
          * @return this
@@ -1563,7 +1562,7 @@ public final class Options {
                                             .noneMatch(port -> address.endsWith(":" + port))),
                     "clusterPort must be a port other than the node's own, or 0 for none");
             check(
-                    further == 0 || further + 1 >= shards,
+                    clusterPort == 0 || further + 1 >= shards,
                     "clusterPort needs a port for each of the " + shards + " shards: " + clusterPort + "-"
                             + (clusterPort + shards - 1));
             check(

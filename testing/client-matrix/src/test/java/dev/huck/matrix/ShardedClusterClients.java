@@ -37,9 +37,7 @@ import org.redisson.api.RScript;
 import org.redisson.api.RTopic;
 import org.redisson.api.RedissonClient;
 import org.redisson.client.codec.StringCodec;
-import org.redisson.config.ClusterServersConfig;
 import org.redisson.config.Config;
-import org.redisson.config.ConstantDelay;
 import redis.clients.jedis.AbstractPipeline;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
@@ -89,14 +87,14 @@ final class ShardedClusterClients {
         return row("redis-py " + application, PYTHON, program(PYTHON, "src/test/python/all_masters.py", application));
     }
 
-    static List<RedisClientMatrixRow> all(boolean hasPortPerShard) {
+    static List<RedisClientMatrixRow> all() {
         String node = "src/test/node/shards.mjs";
         return List.of(
                 row("redis-cli", "redis-cli", (mode, key, nodes) -> cli(key, nodes.get(0))),
                 row(BENCHMARK, BENCHMARK, (mode, key, nodes) -> number -> benchmark(key + ":" + number, nodes.get(0))),
                 row("Jedis", "", (mode, key, nodes) -> jedis(key, nodes)),
                 row("Lettuce", "", (mode, key, nodes) -> lettuce(key, nodes)),
-                row("Redisson", "", (mode, key, nodes) -> redisson(key, nodes, hasPortPerShard)),
+                row("Redisson", "", (mode, key, nodes) -> redisson(key, nodes)),
                 row("redis-py", PYTHON, program(PYTHON, "src/test/python/shards.py")),
                 row("ioredis", "node", program("node", node, "ioredis")),
                 row("node-redis", "node", program("node", node, "node-redis")));
@@ -240,24 +238,16 @@ final class ShardedClusterClients {
         return pusher(number -> connection.sync().incr(key + ":" + number), client::shutdown);
     }
 
-    private static RedissonClient connectRedisson(List<String> nodes, boolean usesDefaults) {
+    private static RedissonClient connectRedisson(List<String> nodes) {
         Config config = new Config().setCodec(StringCodec.INSTANCE);
-        ClusterServersConfig servers = config.useClusterServers()
+        config.useClusterServers()
                 .addNodeAddress(nodes.stream().map(node -> "redis://" + node).toArray(String[]::new));
-        if (!usesDefaults) {
-            servers.setScanInterval(500)
-                    .setMasterConnectionMinimumIdleSize(2)
-                    .setSlaveConnectionMinimumIdleSize(2)
-                    .setTimeout((int) TIMEOUT.toMillis())
-                    .setRetryAttempts(15)
-                    .setRetryDelay(new ConstantDelay(Duration.ofMillis(500)));
-        }
         return Redisson.create(config);
     }
 
     /** Lets a key expire for each number. Redisson misses events while it moves its subscriptions, so a step may take several keys. */
     private static ListPushClient redissonExpiry(String key, List<String> nodes) {
-        RedissonClient client = connectRedisson(nodes, true);
+        RedissonClient client = connectRedisson(nodes);
         BlockingQueue<String> events = new LinkedBlockingQueue<>();
         ExpiredObjectListener listener = events::add;
         client.getKeys().addListener(listener);
@@ -292,8 +282,8 @@ final class ShardedClusterClients {
                 client::shutdown);
     }
 
-    private static ListPushClient redisson(String key, List<String> nodes, boolean usesDefaults) throws Exception {
-        RedissonClient client = connectRedisson(nodes, usesDefaults);
+    private static ListPushClient redisson(String key, List<String> nodes) throws Exception {
+        RedissonClient client = connectRedisson(nodes);
         String[] keys = taggedKeys(key);
         check("the pipeline", List.of(1L, 1L), incrementBoth(client.createBatch(), keys));
         BatchOptions atomic = BatchOptions.defaults().executionMode(BatchOptions.ExecutionMode.IN_MEMORY_ATOMIC);

@@ -20,12 +20,11 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Cluster clients write to the cluster ports of a clone with shards, while nodes are restarted, added, drained and killed. */
 @Tag("long")
@@ -45,14 +44,11 @@ class ShardedClusterClientsIT {
     private final Map<NodeProcess, String> clusterAddresses = new HashMap<>();
     private final List<ClientWorkload> runs = new ArrayList<>();
     private final List<Executable> expectations = new ArrayList<>();
-    private int portsPerNode;
     private FailoverPhase phase = FailoverPhase.CONNECT;
 
-    @ParameterizedTest
-    @ValueSource(ints = {SHARDS, 1})
+    @Test
     @Timeout(900)
-    void clientsLoseNoWriteAndSeeErrorsOnlyWhenANodeStops(int ports) throws Exception {
-        portsPerNode = ports;
+    void clientsLoseNoWriteAndSeeErrorsOnlyWhenANodeStops() throws Exception {
         RequiredPrograms.require("redis-cli");
         try (ClusterProcesses cluster = new ClusterProcesses(folder, OPTIONS.split(" "))) {
             NodeProcess killed = addNode(cluster);
@@ -105,18 +101,16 @@ class ShardedClusterClientsIT {
     }
 
     private NodeProcess addNode(ClusterProcesses cluster) throws Exception {
-        int port = Ports.freeRange(portsPerNode);
-        NodeProcess node = cluster.add("--cluster-port", port + "-" + (port + portsPerNode - 1));
+        int port = Ports.freeRange(SHARDS);
+        NodeProcess node = cluster.add("--cluster-port", port + "-" + (port + SHARDS - 1));
         clusterAddresses.put(node, node.host() + ":" + port);
         return node;
     }
 
     private void startClients(NodeProcess node, List<String> seeds) throws Exception {
-        List<RedisClientMatrixRow> rows = new ArrayList<>(ShardedClusterClients.all(portsPerNode == SHARDS));
-        if (portsPerNode == SHARDS) {
-            node.ask("CONFIG", "SET", "notify-keyspace-events", "Ex");
-            rows.addAll(ShardedClusterClients.applications(node.address()));
-        }
+        List<RedisClientMatrixRow> rows = new ArrayList<>(ShardedClusterClients.all());
+        node.ask("CONFIG", "SET", "notify-keyspace-events", "Ex");
+        rows.addAll(ShardedClusterClients.applications(node.address()));
         for (RedisClientMatrixRow row : rows) {
             String reason = row.skipReason(node);
             if (reason.isEmpty()) {

@@ -61,19 +61,20 @@ public record ShardLayout(BenchmarkedHuckCluster cluster, int count) {
         List<?> ranges = list("CLUSTER", "SLOTS");
         List<HuckNodeProcess> leaders = new ArrayList<>();
         for (int shard = 0; shard < count; shard++) {
-            leaders.add(ownerOf((2L * shard + 1) * SLOTS / (2L * count), ranges));
+            leaders.add(ownerOf(shard, ranges));
         }
         return leaders;
     }
 
-    private HuckNodeProcess ownerOf(long slot, List<?> ranges) throws IOException {
+    private HuckNodeProcess ownerOf(int shard, List<?> ranges) throws IOException {
+        long slot = (2L * shard + 1) * SLOTS / (2L * count);
         for (Object each : ranges) {
             List<?> range = (List<?>) each;
             List<?> owner = (List<?>) range.get(2);
             for (HuckNodeProcess node : cluster.nodes()) {
                 if ((Long) range.get(0) <= slot
                         && slot <= (Long) range.get(1)
-                        && node.clusterAddress().equals(owner.get(0) + ":" + owner.get(1))) {
+                        && node.clusterAddress(shard).equals(owner.get(0) + ":" + owner.get(1))) {
                     return node;
                 }
             }

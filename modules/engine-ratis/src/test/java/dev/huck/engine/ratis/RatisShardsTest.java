@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -84,10 +85,11 @@ class RatisShardsTest {
 
     private void startCluster() throws Exception {
         for (String id : IDS) {
+            int firstPort = Ports.freeRange(KEYS.size());
             Options.Builder builder = RatisTestNodes.options(folder.resolve(id))
                     .id(id)
                     .shards(KEYS.size())
-                    .clusterPort(Ports.free())
+                    .clusterPorts(firstPort, firstPort + KEYS.size() - 1)
                     .electionTimeoutMin(Duration.ofSeconds(2))
                     .electionTimeoutMax(Duration.ofSeconds(3))
                     .maxCommandBytes(1 << 20);
@@ -128,8 +130,11 @@ class RatisShardsTest {
     }
 
     private void assertClusterPortKnowsLeaders(String id, List<String> leaders) throws Exception {
-        RespTestClient client = connect(clusterPort(id));
-        List<Integer> ports = leaders.stream().map(this::clusterPort).toList();
+        int ownShard = leaders.indexOf(id);
+        RespTestClient client = connect(clusterPort(id) + ownShard);
+        List<Integer> ports = IntStream.range(0, KEYS.size())
+                .mapToObj(shard -> clusterPort(leaders.get(shard)) + shard)
+                .toList();
         List<Long> slots = new ArrayList<>();
         for (String key : KEYS) {
             slots.add((Long) client.call("CLUSTER", "KEYSLOT", key));
@@ -149,15 +154,15 @@ class RatisShardsTest {
                 IDS.size(),
                 lines.lines().filter(line -> line.contains("master")).count(),
                 lines);
-        assertTrue(lines.matches("(?s).*:" + clusterPort(id) + "@\\d+ myself,master .*"), lines);
-        assertEquals(client.call("CLUSTER", "MYID"), client.call("CLUSTER", "MYSHARDID"));
+        assertTrue(lines.matches("(?s).*:" + ports.get(ownShard) + "@\\d+ myself,master .*"), lines);
         for (int shard = 0; shard < KEYS.size(); shard++) {
             String key = "{" + KEYS.get(shard) + "}direct";
+            RespTestClient atShard = connect(clusterPort(id) + shard);
             Object expected = leaders.get(shard).equals(id)
                     ? "OK"
                     : new ErrorReply("MOVED " + slots.get(shard) + " 127.0.0.1:" + ports.get(shard));
             // A node serves the key itself while its replica and the directory name different leaders.
-            Await.until(expected + " from " + id, () -> expected.equals(client.call("SET", key, id)));
+            Await.until(expected + " from " + id, () -> expected.equals(atShard.call("SET", key, id)));
         }
     }
 

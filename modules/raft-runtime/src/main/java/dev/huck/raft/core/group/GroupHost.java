@@ -22,7 +22,6 @@ import dev.huck.raft.core.group.placement.NodeRegistration;
 import dev.huck.raft.core.group.routing.CoarseTimer;
 import dev.huck.raft.core.group.routing.GroupLocator;
 import dev.huck.raft.core.group.shard.ShardSetup;
-import dev.huck.raft.core.model.group.ClusterPorts;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.model.group.RedisClusterNode;
@@ -404,8 +403,7 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
         if (shards == 0 || runtime == null) {
             return null;
         }
-        boolean hasShard = ClusterPorts.of(node().options()).arePerShard(shards);
-        return new RedisClusterNode(cluster().id(), hasShard ? clusterPortIndex % shards : RedisClusterNode.LED_SHARDS);
+        return new RedisClusterNode(cluster().id(), clusterPortIndex % shards);
     }
 
     @Override

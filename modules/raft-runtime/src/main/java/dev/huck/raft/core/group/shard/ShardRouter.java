@@ -45,7 +45,6 @@ public final class ShardRouter {
     private final ShardedTransaction transaction;
     private final SessionGaps sessionGaps = new SessionGaps();
     private final ScriptSupplier scripts;
-    private final MasterChangeGuard masters;
     private final GroupChannel home;
     private boolean hasReplayedLog;
 
@@ -56,7 +55,6 @@ public final class ShardRouter {
         this.routes = routes;
         this.context = routes.context;
         this.scripts = new ScriptSupplier(routes);
-        this.masters = new MasterChangeGuard(routes);
         this.transaction = new ShardedTransaction(routes, scripts);
         this.home = context.home();
     }
@@ -195,17 +193,12 @@ public final class ShardRouter {
         }
     }
 
-    /** A write covers all shards unless the port has its own, because the client may not know all masters. */
     private void routeToShards(RoutedCommand request, Command command, CommandTips tips, boolean isWrite) {
-        boolean isCovering = tips.coversAllKeys() && !isWrite;
-        if (isCovering) {
-            masters.check(tips.request() == RequestPolicy.CURSOR && !command.is(0, "0"));
-        }
         if (tips.request() == RequestPolicy.CURSOR) {
             new ShardScan(routes, request, command).start();
             return;
         }
-        List<Integer> shards = isCovering || routes.isShardPort() ? routes.covered() : routes.all();
+        List<Integer> shards = routes.covered();
         List<? extends CachedScript> named = scripts.scriptsOf(command);
         shards.forEach(shard -> scripts.supply(named, shard, request));
         new MultiShardCommand(routes, request, command, isWrite).send(routes.routes(shards), tips.response());
@@ -280,10 +273,6 @@ public final class ShardRouter {
                 routes.home.add(request);
             }
             case "publish", "spublish" -> routes.afterEarlierCommands(() -> publish(request, command));
-            case "cluster|slots", "cluster|nodes", "cluster|shards" -> {
-                masters.onTopologyRead();
-                routeToDefaultGroup(request, command, spec);
-            }
             case "raft|index" -> request.fail("ERR each shard has its own log, and so its own index");
             default -> routeToDefaultGroup(request, command, spec);
         }

@@ -95,22 +95,13 @@ public final class ShardRoutes {
 
     /** Whether the client's port stands for one shard. */
     boolean isShardPort() {
-        RedisClusterNode node = clusterNode();
-        return node != null && node.hasFixedShard();
+        return clusterNode() != null;
     }
 
     /** Returns the shards that a command without keys covers. A cluster client sends such a command to every master. */
     List<Integer> covered() {
         RedisClusterNode node = clusterNode();
-        if (node == null) {
-            return all();
-        }
-        GroupDirectory directory = locator.directory();
-        return node.hasFixedShard()
-                ? List.of(node.shard())
-                : all().stream()
-                        .filter(shard -> node.hasShard(shard, directory))
-                        .toList();
+        return node == null ? all() : List.of(node.shard());
     }
 
     /**
@@ -131,7 +122,7 @@ public final class ShardRoutes {
         GroupRecord group = directory.shard(shard);
         if (group == null
                 || (node.shard() == shard && acceptsReplica)
-                || (group.leader().node().equals(node.member()) && (node.shard() == shard || !node.hasFixedShard()))) {
+                || (node.shard() == shard && group.leader().node().equals(node.member()))) {
             return null;
         }
         if (node.shard() == shard && locator.isLeaderNew(group)) {

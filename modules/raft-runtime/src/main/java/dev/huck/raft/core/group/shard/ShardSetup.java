@@ -68,14 +68,9 @@ public final class ShardSetup {
                         wanted);
             }
             ClusterPorts ports = ClusterPorts.of(options);
-            if (!hasCompared
-                    && ports.count() > 0
-                    && !ports.arePerShard(current.shards().count())) {
-                LOG.warn(
-                        "with fewer cluster ports than shards, a client's KEYS or SCAN can miss keys after a change of leader:"
-                                + " start the node with --cluster-port {}-{}",
-                        options.clusterPort(),
-                        options.clusterPort() + current.shards().count() - 1);
+            if (ports.count() > 0 && !ports.arePerShard(current.shards().count())) {
+                refuseTooFewPorts(current.shards().count());
+                return;
             }
             hasCompared = true;
             // Older nodes would take the first port of a range for that of all shards, so they go on naming the usual
@@ -99,6 +94,15 @@ public final class ShardSetup {
                             .write(DirectoryCommands.shards(wanted))
                             .whenComplete((written, failure) -> stopIfRejected(failure))));
         }
+    }
+
+    /** A port for several shards would change its keys with their leaders, so a client's {@code SCAN} would miss some. */
+    private void refuseTooFewPorts(int shards) {
+        stopNode.accept(new HuckException.StartFailed(
+                "ERR the cluster has " + shards
+                        + " shards, and each needs a cluster port of its own: start this node with" + " --cluster-port "
+                        + options.clusterPort() + "-" + (options.clusterPort() + shards - 1),
+                null));
     }
 
     private void stopIfRejected(@Nullable Throwable failure) {

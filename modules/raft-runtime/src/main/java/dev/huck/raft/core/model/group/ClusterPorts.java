@@ -14,7 +14,7 @@ public record ClusterPorts(int first, int count) {
         return new ClusterPorts(options.clusterAnnouncePort(), options.clusterPortCount());
     }
 
-    /** Whether each shard has its own port. Otherwise all ports stand for all shards that the node leads. */
+    /** Whether each shard has its own port. A node of Huck 1.0 may have one port for all shards that it leads. */
     public boolean arePerShard(int shards) {
         return count >= shards;
     }

@@ -58,9 +58,7 @@ record ReplicationOffsets(@Nullable String id, long offset, List<Replica> replic
     /** A shard's own port shows the stream of that shard. */
     private static @Nullable ReplicationInfo streamAt(GroupChannel client) {
         RedisClusterNode node = client.clusterNode();
-        Machine machine = node != null && node.hasFixedShard()
-                ? client.context().group().machineOfShard(node.shard())
-                : client.machine();
+        Machine machine = node != null ? client.context().group().machineOfShard(node.shard()) : client.machine();
         return machine == null ? null : machine.replication();
     }
 

@@ -24,7 +24,7 @@ record ReplicationRole(boolean isMaster, List<TopologyNode> replicas, @Nullable 
 
     static ReplicationRole of(GroupChannel client, TopologyView view, boolean isStandalone) {
         RedisClusterNode node = client.clusterNode();
-        if (node != null && node.hasFixedShard()) {
+        if (node != null) {
             return new ShardTopology(view, client.runner().directory().get(), node).role();
         } else if (isStandalone || client.context().group().isSharded()) {
             return masterOf(List.of());

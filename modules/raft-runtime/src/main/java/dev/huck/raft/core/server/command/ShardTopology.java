@@ -70,7 +70,7 @@ final class ShardTopology {
         this.view = view;
         this.table = directory.shards();
         this.members = view.status.members();
-        this.askedShard = asked == null ? 0 : Math.max(0, asked.shard());
+        this.askedShard = asked == null ? 0 : asked.shard();
         int shards = table.count();
         long terms = IntStream.range(0, shards)
                 .mapToObj(directory::shard)
