@@ -79,6 +79,7 @@ import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.KeyListener;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Metric;
+import dev.huck.raft.api.ReadHandler;
 import dev.huck.raft.api.ReplicationInfo;
 import dev.huck.raft.api.Sharding;
 import dev.huck.raft.api.ShortReads;
@@ -376,6 +377,11 @@ public final class CloneMachine implements Machine, ShortReads, UnescapedErrors 
     }
 
     @Override
+    public @Nullable String pubSubRefusal() {
+        return readOnly.fence().readError();
+    }
+
+    @Override
     public boolean reportsKeys() {
         return true;
     }
@@ -468,8 +474,17 @@ public final class CloneMachine implements Machine, ShortReads, UnescapedErrors 
                 }
             }));
         });
-        table.aroundReads(copy::aroundRead);
-        new DatabaseCommands(database, readyKeys).declare(table);
+        table.aroundReads(handler -> {
+            ReadHandler restricted = copy.aroundRead(readOnly.aroundRead(handler));
+            return (context, command, reply) -> {
+                if (readOnly.fence().refusesReads() || copy.state() == StandbyCopy.State.LOADING) {
+                    restricted.run(context, command, reply);
+                } else {
+                    handler.run(context, command, reply);
+                }
+            };
+        });
+        new DatabaseCommands(database, readyKeys, readOnly).declare(table);
         SelectedDatabaseApplier.declare(table);
         eviction.declare(table);
         redelivery.declare(table);

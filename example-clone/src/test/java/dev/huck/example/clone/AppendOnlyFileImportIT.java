@@ -62,7 +62,8 @@ class AppendOnlyFileImportIT {
         try (ClusterProcesses cluster = new ClusterProcesses(folder)) {
             NodeProcess node = cluster.add();
             cluster.awaitLeader();
-            importing(write(dump), node, "--replace").assertExits(0, "is only the base");
+            importing(write(dump), node, "--replace").assertExits(4, "--without manifest");
+            importing(write(dump), node, "--without=manifest").assertExits(0, "imported 0 keys");
             Path file = write(dump + "*2\r\n$7\r\nPERSIST\r\n$1\r\na\r\n");
             importing(file, node, "--replace").assertExits(0, "imported 2 keys, then replayed 1 command");
             assertEquals(List.of("a"), node.ask("KEYS", "*"));

@@ -119,27 +119,30 @@ class HuckMigrationIT {
                 client.call("FUNCTION", "LOAD", RedisTestData.LIBRARY);
                 client.call("ACL", "SETUSER", "app", "on", ">secret", "+get");
                 client.call("CONFIG", "SET", "maxmemory-policy", "volatile-lru");
-                String output = move(one, six, counters);
+                String output = move(one, six, counters, "--without=users,settings");
                 assertTrue(
-                        output.contains("other rights: app") && output.contains("maxmemory-policy 'volatile-lru'"),
+                        output.contains("the cluster: app") && output.contains("maxmemory-policy \"volatile-lru\""),
                         output);
                 assertFenceSurvivesARestartAndCanBeLifted(one, six);
             }
             try (ClusterProcesses twelve = start(Engine.RATIS, 3, 12)) {
                 move(six, twelve, counters);
+                assertTrue(String.valueOf(first(six).ask("GET", "key:0")).contains("has moved to"));
             }
         }
     }
 
     /** Returns the output of {@code follow}. */
-    private String move(ClusterProcesses source, ClusterProcesses target, long[] counters) throws Exception {
+    private String move(ClusterProcesses source, ClusterProcesses target, long[] counters, String... options)
+            throws Exception {
         isStopped = false;
         FutureTask<Duration> load = new FutureTask<>(() -> increment(source, target, counters));
         new Thread(load, "load").start();
         try (BackgroundProgram follow = run(target, "follow", first(source).address())) {
             follow.awaitText("up to date");
-            System.out.print(
-                    run(target, "follow", first(source).address(), "--switch").assertExits(0, "switched"));
+            Object[] words = Stream.concat(Stream.of("follow", first(source).address(), "--switch"), Stream.of(options))
+                    .toArray();
+            System.out.print(run(target, words).assertExits(0, "switched"));
             follow.assertExits(0, "no longer follows");
             System.out.println(
                     "the application could not write for " + load.get().toMillis() + " ms");
@@ -220,6 +223,7 @@ class HuckMigrationIT {
                     .toList());
             assertEquals("[OK, OK]", ClusterPortFixture.pipeline(client, "RAFT GROUP USE shard-1", "FLUSHALL"));
             run(target, "follow", first(source).address(), "--switch").assertExits(0, "switched");
+            assertEquals("OK", first(source).ask("REPLICATION", "UNFENCE"));
             Set<?> left = Set.copyOf((List<?>) first(source).ask("KEYS", "*"));
             assertTrue(left.size() > 3_000 && left.size() < 4_000);
             assertEquals(left, Set.copyOf((List<?>) first(target).ask("KEYS", "*")));
@@ -260,10 +264,7 @@ class HuckMigrationIT {
             }
             Await.until("the lag of the middle cluster", () -> lagMillis(last) > 3_000);
             first(source).ask("REPLICATION", "FENCE", first(last).address());
-            first(middle).ask("CONFIG", "SET", "maxmemory", "1gb", "maxmemory-policy", "allkeys-lru");
-            String output =
-                    run(middle, "follow", first(source).address(), "--switch").assertExits(1, "already moved to");
-            assertTrue(output.contains("evicts keys"), output);
+            run(middle, "follow", first(source).address(), "--switch").assertExits(1, "already moved to");
         }
     }
 
@@ -274,7 +275,7 @@ class HuckMigrationIT {
                 DelayingProxy link = new DelayingProxy(first(source).port(), Duration.ofMillis(50))) {
             // Without RAFTPEERS, follow can't learn the address that would bypass the proxy.
             first(source).ask((Object[])
-                    "ACL SETUSER standby on >secret +ping +info +replconf +psync +replication +raft|group|use"
+                    "ACL SETUSER standby on >secret +ping +info +replconf +psync +replication +raft|group|use +raft|group|names +acl|list +config|get"
                             .split(" "));
             String url = "redis://standby:secret@127.0.0.1:" + link.port();
             FutureTask<List<Instant>> load = new FutureTask<>(() -> pushUntilKilled(source));

@@ -63,6 +63,19 @@ class KeyspaceBrowserTest {
         return found;
     }
 
+    @Test
+    void fencedClusterShowsNoKeys() throws IOException {
+        NODE.send("SET", "moved", "outdated").orThrow();
+        NODE.send("REPLICATION", "FENCE", "new:1").orThrow();
+        try {
+            assertContains("has moved to new:1", get(DATA + "0", ADMIN));
+            assertContains("has moved to new:1", get(DATA + item("moved"), ADMIN));
+        } finally {
+            NODE.send("REPLICATION", "UNFENCE").orThrow();
+            NODE.send("DEL", "moved").orThrow();
+        }
+    }
+
     private static String item(String key) {
         return "0&item=k" + Base64.getUrlEncoder().withoutPadding().encodeToString(key.getBytes(UTF_8));
     }

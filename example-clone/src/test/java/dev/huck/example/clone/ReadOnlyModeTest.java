@@ -120,6 +120,66 @@ class ReadOnlyModeTest {
     }
 
     @Test
+    void fenceOfVersion7RefusesEveryUseOfTheDataAlsoAfterASnapshot() throws IOException {
+        node.version(CommandVersionGate.HUCK_2_VERSION);
+        ask("SET key 1");
+        node.send("FUNCTION", "LOAD", RedisTestData.LIBRARY).orThrow();
+        operator(FENCE);
+        SynchronousTestNode restored = SynchronousTestNode.restored(node.snapshot());
+        restored.version(CommandVersionGate.HUCK_2_VERSION);
+        String uses = "GET key,DBSIZE,KEYS *,SCAN 0,RANDOMKEY,DUMP key,OBJECT ENCODING key,MEMORY USAGE key,TOUCH key,"
+                + "SORT_RO key,PFCOUNT other,XREAD STREAMS other 0,XREAD BLOCK 1 STREAMS other 0,BLPOP other 1,"
+                + "EVAL_RO return(1) 0,FCALL answer 0,SET key 2";
+        for (SynchronousTestNode each : List.of(node, restored)) {
+            for (String database : List.of("3", "0")) {
+                each.send("SELECT", database);
+                for (String line : uses.split(",", -1)) {
+                    assertEquals(
+                            new Result.Error("READONLY the data has moved to elsewhere:1: connect to that cluster"),
+                            each.send(DumpPayloadSamples.command(line)),
+                            line);
+                }
+                each.send("MULTI");
+                each.send("GET", "key");
+                assertTrue(each.send("EXEC").toString().contains("EXECABORT"));
+            }
+            each.send("REPLICATION", "UNFENCE").orThrow();
+            assertEquals("1", each.send("GET", "key").asString());
+        }
+    }
+
+    @Test
+    void fenceOfVersion6GoesOnAnsweringReadsUntilItIsSetAgain() {
+        ask("SET key 1");
+        operator(FENCE);
+        node.version(CommandVersionGate.HUCK_2_VERSION);
+        assertEquals(
+                "1", node.send("EVAL", "return redis.call('get', 'key')", 0).asString());
+        operator(FENCE);
+        assertStartsWith("READONLY", ask("GET key"));
+    }
+
+    @Test
+    void evictionAndACopyExcludeEachOtherFromVersion7() {
+        String evict = "config-set maxmemory 1gb maxmemory-policy allkeys-lru";
+        node.version(CommandVersionGate.HUCK_2_VERSION);
+        operator(evict);
+        assertStartsWith("ERR a cluster that evicts", ask(STANDBY));
+        operator("config-set maxmemory-policy noeviction");
+        operator(STANDBY);
+        assertStartsWith("ERR a cluster that evicts", ask(evict));
+        operator("IMPORT END");
+        operator(evict);
+    }
+
+    @Test
+    void entriesOfVersion6LetACopyEvict() {
+        operator(STANDBY);
+        operator("config-set maxmemory 1gb maxmemory-policy allkeys-lru");
+        operator("IMPORT BEGIN other ANYWAY");
+    }
+
+    @Test
     void standbyPointsToItsSourceAndToPromote() {
         operator(STANDBY);
         String error = ask("SET key 1");

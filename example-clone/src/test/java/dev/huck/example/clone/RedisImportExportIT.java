@@ -149,6 +149,8 @@ class RedisImportExportIT {
                 new BackgroundProgram(folder, password, (follow + " --switch").split(" "))
                         .assertExits(1, "then use --finish");
                 new BackgroundProgram(folder, password, (follow + " --finish").split(" "))
+                        .assertExits(4, "needs +acl|list");
+                new BackgroundProgram(folder, password, (follow + " --finish --without users,settings").split(" "))
                         .assertExits(0, "accepts writes now");
                 following.assertExits(0, "no longer follows");
             }
@@ -168,8 +170,21 @@ class RedisImportExportIT {
             cluster.awaitLeader();
             ask(redis, "SET", "k", "v");
             ask(redis, "CONFIG", "SET", "requirepass", "old");
-            ask(redis, "ACL", "SETUSER", "default", "-@all", "+ping", "+info", "+replconf", "+psync", "+config");
-            Object[] user = {"ACL", "SETUSER", "mover", "on", ">new", "+ping", "+import", "+raftpeers"};
+            ask(
+                    redis,
+                    "ACL",
+                    "SETUSER",
+                    "default",
+                    "-@all",
+                    "+ping",
+                    "+info",
+                    "+replconf",
+                    "+psync",
+                    "+config",
+                    "+acl|list");
+            Object[] user = {
+                "ACL", "SETUSER", "mover", "on", ">new", "+ping", "+import", "+raftpeers", "+acl|list", "+config|get"
+            };
             ClusterProcesses.await("a user", () -> "OK".equals(node.ask(user)) ? node : null);
             String follow = CLONE + " follow " + redis.port() + " --to redis://mover@" + node.address();
             Map<String, String> passwords = Map.of("HUCK_FROM_PASSWORD", "old", "HUCK_TO_PASSWORD", "new");
@@ -178,10 +193,15 @@ class RedisImportExportIT {
                     .assertExits(1, "HUCK_FROM_PASSWORD");
             try (BackgroundProgram following = new BackgroundProgram(folder, passwords, follow.split(" "))) {
                 following.awaitText("up to date");
+                new BackgroundProgram(folder, passwords, (follow + " --switch").split(" "))
+                        .assertExits(4, "the source and the cluster: default.");
+                node.ask("ACL", "SETUSER", "default", "resetpass", ">old");
                 new BackgroundProgram(folder, passwords, (follow + " --switch").split(" ")).assertExits(0, "switched");
                 following.assertExits(0, "no longer follows");
             }
-            assertEquals(2L, node.ask("APPEND", "k", "2"));
+            try (RespTestClient client = new RespTestClient(node.port())) {
+                assertEquals("[OK, 2]", ClusterPortFixture.pipeline(client, "AUTH old", "APPEND k 2"));
+            }
         }
     }
 }

@@ -49,7 +49,7 @@ class ReplicationCommandsTest {
         assertFalse(cluster.send("SAVE").isError());
         cluster.kill(0);
         cluster.restart(0);
-        assertFalse(cluster.send("DBSIZE").isError());
+        assertFalse(cluster.send("REPLICATION", "STATUS").isError());
     }
 
     @Test
@@ -102,7 +102,7 @@ class ReplicationCommandsTest {
     }
 
     @Test
-    void fenceStopsEveryKindOfWriteAlsoAfterARestart() throws Exception {
+    void fenceStopsReadsAndEveryKindOfWriteAlsoAfterARestart() throws Exception {
         try (RespTestClient queued = new RespTestClient(port())) {
             ClusterPortFixture.pipeline(queued, "SET key 1", "MULTI", "INCR key");
             cluster.send("REPLICATION", "FENCE", "new.example:7481");
@@ -110,7 +110,7 @@ class ReplicationCommandsTest {
         }
         restartFromASnapshot();
         assertEquals(
-                "[READONLY, READONLY, READONLY, READONLY, 1]",
+                "[READONLY, READONLY, READONLY, READONLY, READONLY]",
                 send("INCR key", "EVAL return(redis.call('incr','key')) 0", "FLUSHALL", "FUNCTION FLUSH", "GET key"));
         assertEquals("[OK, READONLY, QUEUED, EXECABORT]", send("MULTI", "INCR key", "GET key", "EXEC"));
         assertEquals("[OK, OK, QUEUED, [2]]", send("REPLICATION UNFENCE", "MULTI", "INCR key", "EXEC"));

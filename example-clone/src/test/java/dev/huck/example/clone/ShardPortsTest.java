@@ -108,7 +108,7 @@ class ShardPortsTest {
         try {
             assertContains(client.call("EXEC"), "EXECABORT Transaction discarded because of: READONLY");
             assertEquals("[OK, READONLY, EXECABORT]", pipeline(admin, "MULTI", "SET c 1", "EXEC"));
-            assertEquals("[OK, QUEUED, [0]]", pipeline(client, "MULTI", "EXISTS c", "EXEC"));
+            assertEquals("[OK, QUEUED, EXECABORT]", pipeline(client, "MULTI", "EXISTS c", "EXEC"));
         } finally {
             admin.call("REPLICATION", "UNFENCE");
         }

@@ -170,7 +170,7 @@ class StandbyIT {
         ask(standby, "REPLICATION FENCE elsewhere");
         String output = run(standby, "promote").assertExits(0, "discarded the new copy");
         assertTrue(output.contains("REPLICATION UNFENCE"), output);
-        assertEquals("[v, null, OK, OK]", ask(standby, "GET k", "GET partial", "REPLICATION UNFENCE", "SET k w"));
+        assertEquals("[OK, v, null, OK]", ask(standby, "REPLICATION UNFENCE", "GET k", "GET partial", "SET k w"));
     }
 
     @Test
@@ -189,6 +189,7 @@ class StandbyIT {
         ask(source, "IMPORT END");
         follow.assertExits(3, "has lost writes that the cluster has");
         assertEquals("[v]", ask(standby, "GET k"));
+        run(standby, "promote").assertExits(1, "only a part of a transaction");
     }
 
     @Test
@@ -313,6 +314,7 @@ class StandbyIT {
             });
         }
         run(standby, "follow", port(source), "--switch").assertExits(0, "has all data");
+        ask(source, "REPLICATION UNFENCE");
         assertEquals(ask(source, "GET a"), ask(standby, "GET a"));
         String output = follow.assertExits(0, "no longer follows");
         assertFalse(output.contains("replication offset of shard-0"), output);

@@ -187,6 +187,11 @@ public abstract class ForwardingMachine implements Machine {
     }
 
     @Override
+    public @Nullable String pubSubRefusal() {
+        return delegate().pubSubRefusal();
+    }
+
+    @Override
     public String redisVersion(int inUse) {
         return delegate().redisVersion(inUse);
     }

@@ -77,6 +77,17 @@ public interface RedisHooks {
     }
 
     /**
+     * Ends pub/sub, as when the data has moved to another cluster, whose messages a subscriber here would miss. While there is an
+     * error, the node disconnects its subscribers, and refuses to subscribe and to publish. Called on the state machine's thread
+     * after each batch of commands, so return a stored value.
+     *
+     * @return the error reply; null, the default, while clients may use pub/sub
+     */
+    default @Nullable String pubSubRefusal() {
+        return null;
+    }
+
+    /**
      * Whether clients may cache keys ({@code CLIENT TRACKING}). The state machine must then declare the keys of its reads
      * in {@link Machine#commands}, and implement {@link #setKeyListener}. May be called on any thread.
      *

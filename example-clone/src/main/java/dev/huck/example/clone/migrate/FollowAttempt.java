@@ -12,6 +12,7 @@ import dev.huck.raft.api.CommandTable;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 final class FollowAttempt {
     private static final long POLL_INTERVAL_MILLIS = 500;
 
+    private static final long COMPARISON_INTERVAL_MILLIS = 2_000;
+
     /** The commands that a master replicates only during an atomic slot migration. */
     private static final Set<String> SLOT_COMMANDS = Set.of("cluster", "trimslots");
 
@@ -35,6 +38,7 @@ final class FollowAttempt {
     private final StreamRouting routing;
     private final Supplier<CommandTable> commands;
     private final MigrationProgressPrinter printer;
+    private final SourceComparison comparison;
     private final int number;
     private final ClusterImport run;
     private final List<RedisReplicationReader> readers = new ArrayList<>();
@@ -51,7 +55,7 @@ final class FollowAttempt {
 
     private final Set<Integer> streamsWithPermit = ConcurrentHashMap.newKeySet();
 
-    private List<String> identities = List.of();
+    private SourceRecord recorded = SourceRecord.of("");
     private boolean hasRedis8;
     private boolean hadWholeCopy;
     private volatile boolean hasAllDumps;
@@ -64,6 +68,7 @@ final class FollowAttempt {
             List<MigrationTargetClient> groups,
             StreamRouting routing,
             Supplier<CommandTable> commands,
+            SourceComparison comparison,
             MigrationProgressPrinter printer,
             int number) {
         this.source = source;
@@ -71,6 +76,7 @@ final class FollowAttempt {
         this.routing = routing;
         this.commands = commands;
         this.printer = printer;
+        this.comparison = comparison;
         this.number = number;
         run = new ClusterImport(groups, routing);
     }
@@ -103,7 +109,7 @@ final class FollowAttempt {
     private void requireStillNoCircle(RedisImportSession session, RedisImportStatus earlier)
             throws InterruptedException {
         try {
-            FollowerCircleCheck.run(source, identities, groups);
+            FollowerCircleCheck.run(source, recorded.identities(), groups);
         } catch (MigrationException e) {
             circle = e;
             session.discardCopy(earlier);
@@ -157,7 +163,7 @@ final class FollowAttempt {
     }
 
     private void inspect(List<RedisImportStatus> statuses, SourceRecord record) {
-        identities = record.identities();
+        recorded = record;
         hasRedis8 = statuses.stream().allMatch(RedisImportStatus::canLoadNewCopy);
         hadWholeCopy = statuses.stream().allMatch(status -> status.position() != null);
     }
@@ -181,6 +187,7 @@ final class FollowAttempt {
             tasks.add(() -> read(same));
         }
         tasks.add(() -> watch(switchOption));
+        tasks.add(this::recordOmissions);
         run.copy(tasks, this::acknowledge, this::reportCopying);
     }
 
@@ -252,9 +259,18 @@ final class FollowAttempt {
                 dumpPermits.release();
             }
         };
+        List<String> identities = recorded.identities();
         String identity = identities.get(Math.min(stream, identities.size() - 1));
         return new RedisReplicationReader(
-                server, stream, identity, number, run.applied(stream), hasRedis8, output, printer);
+                server,
+                stream,
+                identity,
+                number,
+                run.applied(stream),
+                hasRedis8,
+                comparison.without(),
+                output,
+                printer);
     }
 
     private void warnOfSplit(String keys, Map<Integer, List<DatabaseCommand>> parts) {
@@ -329,6 +345,29 @@ final class FollowAttempt {
                 printer.progress("behind by " + count(behind, "byte"));
             }
             wasUpToDate = isUpToDate;
+        }
+    }
+
+    /** Keeps the cluster's record of what it lacks up to date, because {@code promote} can't ask the source. */
+    private void recordOmissions() throws InterruptedException {
+        Map<Omission, String> known = recorded.omissions();
+        while (true) {
+            TimeUnit.MILLISECONDS.sleep(COMPARISON_INTERVAL_MILLIS);
+            Map<Omission, String> found;
+            try {
+                found = hasAllDumps ? comparison.find() : known;
+            } catch (MigrationException e) {
+                continue; // The readers and the senders report a server that does not answer.
+            }
+            if (hasRedis8 && !found.equals(known)) {
+                record(
+                        0,
+                        RedisImportCommands.RECORD_SOURCE,
+                        recorded.with(found).toString());
+            }
+            Collection<String> reported = known.values();
+            found.values().stream().filter(text -> !reported.contains(text)).forEach(printer::warn);
+            known = found;
         }
     }
 

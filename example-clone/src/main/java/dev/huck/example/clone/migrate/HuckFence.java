@@ -1,5 +1,6 @@
 package dev.huck.example.clone.migrate;
 
+import dev.huck.raft.api.Result;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -41,8 +42,37 @@ record HuckFence(List<MigrationTargetClient> groups) implements SourceFence {
                 throw new MigrationException("the group " + group.group() + " of "
                         + groups.get(0).addresses() + " does not report the fence that it was sent");
             }
+            awaitConfirmedPops(group);
             return true;
         });
+    }
+
+    /** An element whose pop is not confirmed is pushed back in spite of the fence, and the copy must have that write. */
+    private void awaitConfirmedPops(MigrationTargetClient group) throws InterruptedException {
+        long start = System.nanoTime();
+        while (hasUnconfirmedPops(group)) {
+            if (System.nanoTime() - start > MigrationSwitchover.CATCH_UP_TIMEOUT.toNanos()) {
+                throw new MigrationException(groups.get(0).addresses()
+                        + " may still push back elements that it has popped for clients: try again when unconfirmed_pops in"
+                        + " its INFO has fallen");
+            }
+            Thread.sleep(MigrationSwitchover.POLL_INTERVAL_MILLIS);
+        }
+    }
+
+    /** {@code INFO} describes the node's own replica, which has the fence once it has answered the linearizable status. */
+    private static boolean hasUnconfirmedPops(MigrationTargetClient group) throws InterruptedException {
+        Result info = group.retry(() -> {
+            group.call("REPLICATION", "STATUS");
+            return group.call("INFO", "stats");
+        });
+        return !SourceRedis.fields(info).getOrDefault("unconfirmed_pops", "0").equals("0");
+    }
+
+    @Override
+    public boolean refusesReads() throws InterruptedException {
+        return ParallelRequests.<MigrationTargetClient, HuckStreamStatus>map(groups, HuckStreamStatus::of).stream()
+                .allMatch(HuckStreamStatus::refusesReads);
     }
 
     @Override

@@ -4,28 +4,14 @@ import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Result;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** A Huck cluster as the source of a copy. It has a stream for each shard, or the one of its default group. */
 final class HuckSource implements MigrationSource {
     /** The field of {@code INFO raft} that identifies a cluster. */
     static final String CLUSTER_ID = "raft_cluster_id";
 
-    private static final List<String> SETTINGS = List.of(
-            "maxmemory",
-            "maxmemory-policy",
-            "maxmemory-samples",
-            "notify-keyspace-events",
-            "stream-node-max-entries",
-            "redeliver-after",
-            "script-max-steps",
-            "script-max-memory");
     private static final Duration FUNCTIONS_TIMEOUT = Duration.ofSeconds(5);
 
     /** The default group, followed by the shards. */
@@ -119,53 +105,15 @@ final class HuckSource implements MigrationSource {
     }
 
     @Override
-    public void compareWith(MigrationTargetClient target, MigrationProgressPrinter printer)
-            throws InterruptedException {
-        MigrationTargetClient source = groups.get(0);
-        if (clusterId(source).equals(clusterId(target))) {
+    public void requireOtherThan(MigrationTargetClient target) throws InterruptedException {
+        if (clusterId(groups.get(0)).equals(clusterId(target))) {
             throw new MigrationException(
                     MigrationException.USAGE, "the source is the cluster itself: name the new cluster with --to");
-        }
-        try {
-            Set<String> users = users(source);
-            users.removeAll(users(target));
-            if (!users.isEmpty()) {
-                printer.warn("users are not copied, and the cluster lacks these or gives them other rights: "
-                        + users.stream().map(rules -> rules.split(" ", 3)[1]).collect(Collectors.joining(", "))
-                        + ". Send the cluster ACL SETUSER with the rules from the source's ACL LIST");
-            }
-            Map<String, String> ofTarget = settings(target);
-            settings(source).forEach((name, value) -> {
-                if (!value.equals(ofTarget.get(name))) {
-                    printer.warn("settings are not copied: the source has " + name + " '" + value
-                            + "', and the cluster '" + ofTarget.get(name) + "'");
-                }
-            });
-        } catch (MigrationException e) {
-            printer.warn("users and settings are not copied, and can't be compared: " + e.getMessage());
         }
     }
 
     private static String clusterId(MigrationTargetClient cluster) throws InterruptedException {
         return SourceRedis.fields(call(cluster, "INFO", "raft")).getOrDefault(CLUSTER_ID, "");
-    }
-
-    private static Set<String> users(MigrationTargetClient cluster) throws InterruptedException {
-        return ((Result.Array) call(cluster, "ACL", "LIST"))
-                .elements().stream().map(Result::asString).collect(Collectors.toCollection(TreeSet::new));
-    }
-
-    private static Map<String, String> settings(MigrationTargetClient cluster) throws InterruptedException {
-        List<Result> pairs = ((Result.Array) call(
-                        cluster,
-                        "CONFIG",
-                        Stream.concat(Stream.of("GET"), SETTINGS.stream()).toArray()))
-                .elements();
-        Map<String, String> settings = new TreeMap<>();
-        for (int at = 0; at < pairs.size(); at += 2) {
-            settings.put(pairs.get(at).asString(), pairs.get(at + 1).asString());
-        }
-        return settings;
     }
 
     /** The shards get their functions from the default group, a moment later. */

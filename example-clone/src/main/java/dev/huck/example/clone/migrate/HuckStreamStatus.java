@@ -1,5 +1,6 @@
 package dev.huck.example.clone.migrate;
 
+import dev.huck.example.clone.command.dump.ReplicationCommands;
 import dev.huck.example.clone.command.dump.ReplicationStream;
 import dev.huck.raft.api.Result;
 import java.util.HashMap;
@@ -9,7 +10,13 @@ import java.util.Map;
 import java.util.Set;
 
 /** A group's reply to {@code REPLICATION STATUS}. */
-record HuckStreamStatus(String id, long offset, Map<String, Long> endsOfEarlierIds, String movedTo, boolean isStandby)
+record HuckStreamStatus(
+        String id,
+        long offset,
+        Map<String, Long> endsOfEarlierIds,
+        String movedTo,
+        boolean isStandby,
+        boolean refusesReads)
         implements MigrationSource.StreamEnd {
     static HuckStreamStatus of(MigrationTargetClient group) throws InterruptedException {
         List<Result> map = ((Result.Array) group.retry(() -> group.call("REPLICATION", "STATUS"))).elements();
@@ -23,7 +30,10 @@ record HuckStreamStatus(String id, long offset, Map<String, Long> endsOfEarlierI
                 map.get(3).asLong(),
                 earlier,
                 map.get(7).asString(),
-                map.get(9).asLong() != 0);
+                map.get(9).asLong() != 0,
+                map.stream()
+                        .anyMatch(field -> field instanceof Result.Bulk name
+                                && name.asString().equals(ReplicationCommands.REFUSES_READS)));
     }
 
     /** Returns the current and the earlier replication IDs. */

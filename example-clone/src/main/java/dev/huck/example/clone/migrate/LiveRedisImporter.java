@@ -30,6 +30,7 @@ final class LiveRedisImporter {
     private final MigrationProgressPrinter printer;
     private final StreamRouting routing;
     private final FullHeapCheck fullHeap;
+    private final SourceComparison comparison;
 
     /** Whether {@code --replace} was given, and has not yet brought a whole copy. */
     private boolean isReplacing;
@@ -49,6 +50,7 @@ final class LiveRedisImporter {
     LiveRedisImporter(
             MigrationSource source,
             ExistingDataPolicy existingData,
+            Set<Omission> without,
             List<MigrationTargetClient> groups,
             Supplier<CommandTable> commands,
             MigrationProgressPrinter printer) {
@@ -59,10 +61,11 @@ final class LiveRedisImporter {
         isReplacing = existingData == ExistingDataPolicy.REPLACE;
         routing = StreamRouting.of(source, groups.size() - 1);
         fullHeap = new FullHeapCheck(source, groups.get(0));
+        comparison = new SourceComparison(source, groups.get(0), without);
     }
 
     void run() throws InterruptedException {
-        source.compareWith(groups.get(0), printer);
+        source.requireOtherThan(groups.get(0));
         firstIdentities = source.identities();
         source.fence().problem().ifPresent(printer::warn);
         Optional<FollowAttempt> attempt = prepare();
@@ -168,7 +171,8 @@ final class LiveRedisImporter {
                         .limit(MAX_RECORDED_ADDRESSES)
                         .map(ServerEndpoint::toString)
                         .toList(),
-                FollowerCircleCheck.run(source, identities, groups));
+                FollowerCircleCheck.run(source, identities, groups),
+                comparison.find());
         boolean replaces = isReplacing && identities.equals(firstIdentities);
         boolean isFresh = replaces || statuses.stream().noneMatch(RedisImportStatus::isImporting);
         boolean hasData = statuses.stream().anyMatch(RedisImportStatus::hasData);
@@ -182,7 +186,14 @@ final class LiveRedisImporter {
         } else if (isFresh && groups.size() > 1) {
             requireOneDatabase();
         }
-        FollowAttempt attempt = new FollowAttempt(source, groups, routing, commands, printer, attempts++);
+        // Users and settings can be set during the copy. A copy that exists is kept up to date, whatever else it lacks.
+        String ofGroups = record.omissions().get(Omission.GROUPS);
+        if (isFresh && ofGroups != null) {
+            throw Omission.GROUPS.refusal(ofGroups);
+        } else if (attempts == 0) {
+            record.omissions().values().forEach(printer::warn);
+        }
+        FollowAttempt attempt = new FollowAttempt(source, groups, routing, commands, comparison, printer, attempts++);
         attempt.onFullHeap(fullHeap);
         if (isFresh) {
             attempt.beginWithFirstCommand(statuses, record, replaces);

@@ -1,14 +1,17 @@
 package dev.huck.example.clone.migrate;
 
 import dev.huck.example.clone.migrate.RedisImportSession.ExistingDataPolicy;
+import dev.huck.example.clone.store.ReplicatedSettings;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.internal.PathNames;
 import dev.huck.raft.api.internal.Texts;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -99,20 +102,23 @@ public final class MigrationCli {
                 ? ExistingDataPolicy.REPLACE
                 : modes.contains("--merge") ? ExistingDataPolicy.MERGE : ExistingDataPolicy.REFUSE;
         String[] names = given.matchedPositionalValue(0, new String[0]);
+        Set<Omission> without = EnumSet.noneOf(Omission.class);
+        without.addAll(List.of(given.matchedOptionValue("--without", new Omission[0])));
         if (exports) {
             Path folder = path(names[0]);
-            DumpExporter.export(cluster.withShards(), folder, printer);
+            DumpExporter.export(cluster.withShards(), folder, without, printer);
             return;
         } else if (program.equals("promote")) {
-            warnOfEviction(cluster, printer);
-            StandbyPromotion.promote(cluster.withShards(), printer);
+            requireNoEviction(cluster);
+            StandbyPromotion.promote(cluster.withShards(), without, printer);
             return;
         } else if (!follows) {
             List<RedisDataFiles> files = Arrays.stream(names)
                     .map(MigrationCli::path)
-                    .map(RedisDataFiles::at)
+                    .map(path -> RedisDataFiles.at(path, without))
                     .toList();
-            new RedisFileImporter(files, existingData, cluster.withShards(), commands, printer).run();
+            requireNoEviction(cluster);
+            new RedisFileImporter(files, existingData, without, cluster.withShards(), commands, printer).run();
             return;
         }
         MigrationSource source = source(
@@ -121,22 +127,23 @@ public final class MigrationCli {
                                 ServerEndpoint.parse(url, REDIS_PORT, secret("FROM"), certificates(given, "--from")))
                         .toList(),
                 printer);
-        warnOfEviction(cluster, printer);
+        requireNoEviction(cluster);
         if (modes.contains("--switch")) {
-            new MigrationSwitchover(source, cluster.withShards(), printer).run();
+            new MigrationSwitchover(source, cluster.withShards(), without, printer).run();
         } else if (modes.contains("--finish")) {
-            new MigrationSwitchover(source, cluster.withShards(), printer).finish();
+            new MigrationSwitchover(source, cluster.withShards(), without, printer).finish();
         } else {
-            new LiveRedisImporter(source, existingData, cluster.withShards(), commands, printer).run();
+            new LiveRedisImporter(source, existingData, without, cluster.withShards(), commands, printer).run();
         }
     }
 
-    private static void warnOfEviction(MigrationTargetClient cluster, MigrationProgressPrinter printer)
-            throws InterruptedException {
+    /** The cluster refuses that itself, unless it has an earlier command version or has begun its copy with one. */
+    private static void requireNoEviction(MigrationTargetClient cluster) throws InterruptedException {
         Map<String, String> info = cluster.info("memory");
         if (!info.getOrDefault("maxmemory", "0").equals("0") && !"noeviction".equals(info.get("maxmemory_policy"))) {
-            printer.warn(
-                    "the cluster evicts keys above its own maxmemory, so the copy may lack keys; see evicted_keys in its INFO. Leave maxmemory at 0 while it follows");
+            throw new MigrationException(ReplicatedSettings.EVICTS_COPY
+                    + ". Send it CONFIG SET maxmemory 0. If it already has a copy, and evicted_keys in its INFO is not 0, run"
+                    + " follow once with --replace");
         }
     }
 
@@ -187,6 +194,7 @@ public final class MigrationCli {
                         + " checked first. While it is copied, the cluster refuses other writes.");
         cluster(spec, "--to", "HUCK_TO_PASSWORD");
         flag(spec, "--replace", "delete all the cluster's keys and functions first");
+        without(spec, "modules (their data outside of keys), manifest (the other append-only files)");
         flag(spec, "--merge", "add to the cluster's data; keys and libraries of the same names are replaced");
         return spec;
     }
@@ -205,11 +213,12 @@ public final class MigrationCli {
                 spec,
                 "--replace",
                 "replace all the cluster's keys and functions, once the copy is complete or needs their memory");
+        without(spec, "groups (those that you have created), users, settings, modules (their data outside of keys)");
         tls(spec, "--from", "the source");
         flag(
                 spec,
                 "--switch",
-                "while another follow runs: make the source refuse writes, copy its last write, and let the cluster"
+                "while another follow runs: fence the source, copy its last write, and let the cluster"
                         + " accept writes");
         flag(spec, "--finish", "like --switch, but for a source whose writes you have stopped yourself");
         return spec;
@@ -220,6 +229,7 @@ public final class MigrationCli {
                 "promote",
                 "Lets a standby whose source is gone accept writes, and says up to when it has the source's writes.");
         cluster(spec, "--to", "HUCK_TO_PASSWORD");
+        without(spec, "groups (those that you have created), users, settings");
         return spec;
     }
 
@@ -228,9 +238,10 @@ public final class MigrationCli {
                 "export",
                 "FOLDER",
                 "the folder for the dumps, which is created if necessary",
-                "Saves a dump of each shard, or the one dump of a cluster without shards. The shards are saved one after"
-                        + " another, so stop the writes first if the dumps have to show the same moment.");
+                "Saves a dump of the cluster or of each shard, a dump of each group that you have created, the users and the"
+                        + " settings. The dumps are saved one after another, so stop the writes first if the dumps have to show the same moment.");
         cluster(spec, "--from", "HUCK_FROM_PASSWORD");
+        without(spec, "groups (those that you have created), users, settings");
         return spec;
     }
 
@@ -254,7 +265,8 @@ public final class MigrationCli {
                 .sortOptions(false)
                 .footer(
                         "",
-                        "Exit codes: 0 done; 1 failed; 2 wrong arguments, or a circle of followers; 3 the cluster has data that only --replace deletes.");
+                        "Exit codes: 0 done; 1 failed; 2 wrong arguments, or a circle of followers; 3 the cluster has data that only --replace deletes;"
+                                + " 4 something would be left behind, see --without.");
         spec.addOption(OptionSpec.builder("-h", "--help")
                 .usageHelp(true)
                 .description("show this help")
@@ -285,6 +297,16 @@ public final class MigrationCli {
                 .type(String.class)
                 .paramLabel("FILE")
                 .description(description)
+                .build());
+    }
+
+    private static void without(CommandSpec spec, String kinds) {
+        spec.addOption(OptionSpec.builder("--without")
+                .type(Omission[].class)
+                .arity("1")
+                .splitRegex(",")
+                .paramLabel("WHAT")
+                .description("go on although these are left behind: " + kinds)
                 .build());
     }
 

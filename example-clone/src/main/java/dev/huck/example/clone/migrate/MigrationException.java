@@ -10,6 +10,9 @@ class MigrationException extends RuntimeException {
     /** The exit code when the import would have to delete existing data of the cluster, or mix with that data. */
     static final int DATA_CONFLICT = 3;
 
+    /** The exit code for an {@link Omission} that the operator has not accepted. */
+    static final int INCOMPLETE = 4;
+
     private static final long serialVersionUID = 1;
 
     final int exitCode;

@@ -62,9 +62,8 @@ interface MigrationSource {
     /** Returns the splitter for one stream's commands. */
     CommandSplitter splitter(int stream, Supplier<CommandTable> commands, int shards, String advice);
 
-    /** Checks the target before the copy begins or resumes, and reports what the copy will lack. */
-    default void compareWith(MigrationTargetClient target, MigrationProgressPrinter printer)
-            throws InterruptedException {}
+    /** Refuses a target that is the source itself. */
+    default void requireOtherThan(MigrationTargetClient target) throws InterruptedException {}
 
     /** Called regularly during the copy. Throws if the streams no longer cover all keys. */
     default void watch() {}

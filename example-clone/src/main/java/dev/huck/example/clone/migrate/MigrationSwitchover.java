@@ -4,6 +4,8 @@ import dev.huck.example.clone.command.dump.StandbyCopy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -11,20 +13,26 @@ import java.util.stream.IntStream;
  * the cluster for writes. It is a separate program, so that {@link LiveRedisImporter} can run as a service.
  */
 final class MigrationSwitchover {
-    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(Long.getLong("huck.switch.seconds", 20));
+    static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(Long.getLong("huck.switch.seconds", 20));
 
-    private static final long POLL_INTERVAL_MILLIS = 10;
+    static final long POLL_INTERVAL_MILLIS = 10;
 
     private final MigrationSource source;
     private final List<MigrationTargetClient> groups;
     private final MigrationProgressPrinter printer;
     private final SourceFence fence;
+    private final SourceComparison comparison;
     private boolean hasWarned;
 
     /** Whether a group was seen to accept writes, so that removing the fence would leave two writable copies. */
     private boolean isOpened;
 
-    MigrationSwitchover(MigrationSource source, List<MigrationTargetClient> groups, MigrationProgressPrinter printer) {
+    MigrationSwitchover(
+            MigrationSource source,
+            List<MigrationTargetClient> groups,
+            Set<Omission> without,
+            MigrationProgressPrinter printer) {
+        comparison = new SourceComparison(source, groups.get(0), without);
         this.source = source;
         this.groups = groups;
         this.printer = printer;
@@ -36,7 +44,9 @@ final class MigrationSwitchover {
         if (!endRemainingShards()) {
             end(groups, catchUp());
         }
-        printer.print("the cluster has all data of " + source + ", and accepts writes now");
+        printer.print("the cluster has " + allData() + " of " + source + ", and accepts writes now");
+        printWhatIsNeverCopied();
+        printer.print(source + " is not fenced, so keep all clients away from it");
     }
 
     void run() throws InterruptedException {
@@ -51,10 +61,29 @@ final class MigrationSwitchover {
         }
         printer.print("Point the application to the cluster now: " + source + " refuses writes until it "
                 + (fence.isDurable() ? "" : "restarts or ") + "receives " + fence.undo());
+        printWhatIsNeverCopied();
+        if (!fence.refusesReads()) {
+            boolean areReleased = BlockedSourceClients.release(source.endpoints());
+            printer.warn(source + " still answers reads, with outdated data, and its "
+                    + (areReleased ? "subscribers" : "blocked clients and subscribers")
+                    + " do not notice the switch: stop it as soon as you can");
+        }
+    }
+
+    private String allData() {
+        Set<Omission> without = comparison.without();
+        return without.isEmpty()
+                ? "all data"
+                : without.stream().map(Omission::toString).collect(Collectors.joining(", ", "all data (without ", ")"));
+    }
+
+    private void printWhatIsNeverCopied() {
+        printer.print(
+                "Set maxmemory now, if you need it. Clients must load their scripts again, and open new exactly-once sessions");
     }
 
     private void stopAndEnd() throws InterruptedException {
-        source.compareWith(groups.get(0), printer);
+        source.requireOtherThan(groups.get(0));
         catchUp(); // Catch up first, so that writes are stopped only while the remaining commands are copied.
         printer.print("stopping writes at " + source + ". If this is interrupted: " + advice());
         long start = System.nanoTime();
@@ -68,10 +97,12 @@ final class MigrationSwitchover {
                         "another --switch, promote or IMPORT END has opened the cluster meanwhile. " + source
                                 + " refuses writes until it receives " + fence.undo());
             }
-            throw new MigrationException(e.getMessage() + ". Nothing was switched: " + source + " "
-                    + (fence.remove()
-                            ? "accepts writes as before"
-                            : "may refuse writes: try again, or send it " + fence.undo()));
+            throw new MigrationException(
+                    e.exitCode,
+                    e.getMessage() + ". Nothing was switched: " + source + " "
+                            + (fence.remove()
+                                    ? "accepts writes as before"
+                                    : "may refuse writes: try again, or send it " + fence.undo()));
         }
         try {
             end(groups, statuses);
@@ -79,8 +110,8 @@ final class MigrationSwitchover {
             throw new MigrationException(e.getMessage() + ". " + source + " refuses writes: " + advice());
         }
         long millis = Duration.ofNanos(System.nanoTime() - start).toMillis();
-        printer.print(
-                "switched: the cluster has all data, and accepts writes. Writes were paused for " + millis + " ms");
+        printer.print("switched: the cluster has " + allData() + ", and accepts writes. Writes were paused for "
+                + millis + " ms");
     }
 
     private void stopWrites() throws InterruptedException {
@@ -99,11 +130,12 @@ final class MigrationSwitchover {
                 end(groups, catchUp());
             }
             if (isFollowing || endRemainingShards()) {
-                printer.print("switched: the cluster has all data, and accepts writes");
+                printer.print("switched: the cluster has " + allData() + ", and accepts writes");
                 return;
             }
         } catch (MigrationException e) {
             throw new MigrationException(
+                    e.exitCode,
                     e.getMessage() + ". An earlier --switch has stopped writes at " + source + ": " + advice());
         }
         throw new MigrationException(
@@ -120,7 +152,10 @@ final class MigrationSwitchover {
                 + " then send the source " + fence.undo();
     }
 
-    /** Waits until every group has reached the current replication offset of every server, and returns their statuses. */
+    /**
+     * Waits until every group has reached the current replication offset of every server, and returns their statuses. Fails if the
+     * cluster then lacks anything else of the source.
+     */
     private List<RedisImportStatus> catchUp() throws InterruptedException {
         source.requireUnchanged();
         source.requireSameFunctions();
@@ -135,6 +170,7 @@ final class MigrationSwitchover {
             }
             if (behind == 0) {
                 repeatWarning(statuses.get(0));
+                Omission.requireNone(comparison.find());
                 source.requireUnchanged(); // A replica that was promoted meanwhile accepts writes.
                 return statuses;
             } else if (System.nanoTime() - start > CATCH_UP_TIMEOUT.toNanos()) {

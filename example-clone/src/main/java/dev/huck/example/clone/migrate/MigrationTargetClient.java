@@ -87,11 +87,16 @@ final class MigrationTargetClient {
         int count = Integer.parseInt(info("cluster").getOrDefault("shards", "0"));
         List<MigrationTargetClient> clients = new ArrayList<>(List.of(this));
         for (int shard = 0; shard < count; shard++) {
-            MigrationTargetClient client = new MigrationTargetClient(nodes, "shard-" + shard, report);
-            client.wasReached = true;
-            clients.add(client);
+            clients.add(ofGroup("shard-" + shard));
         }
         return clients;
+    }
+
+    /** Returns a client of another group of the same cluster. */
+    MigrationTargetClient ofGroup(String name) {
+        MigrationTargetClient client = new MigrationTargetClient(nodes, name, report);
+        client.wasReached = true;
+        return client;
     }
 
     /** Returns a client of the same group for another thread. Thread-safe. */
@@ -103,11 +108,17 @@ final class MigrationTargetClient {
 
     /** Returns the fields of a section of {@code INFO}; none if the user lacks the permission. */
     Map<String, String> info(String section) throws InterruptedException {
+        Result reply = ask("INFO", section);
+        return reply.isError() ? Map.of() : SourceRedis.fields(reply);
+    }
+
+    /** Sends a command with retries. Returns the error if the user may not send the command, or the server does not know it. */
+    Result ask(String name, Object... arguments) throws InterruptedException {
         return retry(() -> {
-            Result reply = connection().call("INFO", section);
-            return reply instanceof Result.Error error && error.message().startsWith("NOPERM")
-                    ? Map.<String, String>of()
-                    : SourceRedis.fields(checked(reply));
+            Result reply = connection().call(name, arguments);
+            return reply instanceof Result.Error error && error.message().matches("(?is)(NOPERM|ERR unknown) .*")
+                    ? reply
+                    : checked(reply);
         });
     }
 

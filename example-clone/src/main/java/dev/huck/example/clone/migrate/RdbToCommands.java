@@ -30,6 +30,7 @@ final class RdbToCommands implements RdbFile.RdbFileSink {
     private final ExistingDataPolicy existingData;
     private final long now;
     private final boolean hasRedis8;
+    private final Set<Omission> without;
     private final CommandSink sink;
     private final Consumer<String> warnings;
     private final Set<String> skippedModuleTypes = new HashSet<>();
@@ -62,10 +63,16 @@ final class RdbToCommands implements RdbFile.RdbFileSink {
      * @param warnings receives a line for each way in which the copy differs from the RDB file
      */
     RdbToCommands(
-            ExistingDataPolicy existingData, long now, boolean hasRedis8, CommandSink sink, Consumer<String> warnings) {
+            ExistingDataPolicy existingData,
+            long now,
+            boolean hasRedis8,
+            Set<Omission> without,
+            CommandSink sink,
+            Consumer<String> warnings) {
         this.existingData = existingData;
         this.now = now;
         this.hasRedis8 = hasRedis8;
+        this.without = without;
         this.sink = sink;
         this.warnings = warnings;
     }
@@ -119,7 +126,10 @@ final class RdbToCommands implements RdbFile.RdbFileSink {
 
     @Override
     public void skippedModuleData(String moduleType) {
-        if (skippedModuleTypes.add(moduleType)) {
+        if (!without.contains(Omission.MODULES)) {
+            throw Omission.MODULES.refusal("the dump has data of the module type " + moduleType
+                    + " that belongs to no key, such as a search index, and Huck has no modules");
+        } else if (skippedModuleTypes.add(moduleType)) {
             warnings.accept("left out data of the module type " + moduleType + " that belongs to no key");
         }
     }

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -34,16 +35,24 @@ final class RedisDataFiles {
     }
 
     /** Finds the files, given a file, a manifest, or the folder of a manifest. */
-    static RedisDataFiles at(Path given) {
+    static RedisDataFiles at(Path given, Set<Omission> without) {
         if (Files.isDirectory(given)) {
             return new RedisDataFiles(manifestIn(given));
         }
-        requireReadable(given);
+        RedisDataFiles files = new RedisDataFiles(given);
         if (given.toString().matches(PART_NAME) || Files.exists(Path.of(given + AofManifest.SUFFIX))) {
-            throw new MigrationException(given + " is only one of Redis's append-only files: import the folder with"
-                    + " their manifest. To import this file alone, copy it to another name");
+            files.requireAcceptedAsPart(without);
         }
-        return new RedisDataFiles(given);
+        return files;
+    }
+
+    /** Refuses a file that is known to be one of several append-only files, unless the operator wants only that one. */
+    void requireAcceptedAsPart(Set<Omission> without) {
+        if (!without.contains(Omission.MANIFEST)) {
+            throw Omission.MANIFEST.refusal(
+                    path + " is only one of Redis's append-only files, so it lacks the writes of"
+                            + " the others: import the folder with their manifest");
+        }
     }
 
     private static Path manifestIn(Path folder) {

@@ -97,6 +97,11 @@ final class RedisFence implements SourceFence {
     }
 
     @Override
+    public boolean refusesReads() {
+        return false;
+    }
+
+    @Override
     public boolean remove() {
         boolean isRemoved = true;
         for (Fence fence : fences) {

@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 final class RedisFileImporter {
     private final List<RedisDataFiles> sources;
     private final ExistingDataPolicy existingData;
+    private final Set<Omission> without;
     private final List<MigrationTargetClient> groups;
     private final Supplier<CommandTable> commands;
     private final MigrationProgressPrinter printer;
@@ -32,11 +33,13 @@ final class RedisFileImporter {
     RedisFileImporter(
             List<RedisDataFiles> sources,
             ExistingDataPolicy existingData,
+            Set<Omission> without,
             List<MigrationTargetClient> groups,
             Supplier<CommandTable> commands,
             MigrationProgressPrinter printer) {
         this.sources = sources;
         this.existingData = existingData;
+        this.without = without;
         this.groups = groups;
         this.commands = commands;
         this.printer = printer;
@@ -100,8 +103,8 @@ final class RedisFileImporter {
                 }
                 splitter.split(List.of(each));
             };
-            RdbToCommands dump =
-                    new RdbToCommands(ExistingDataPolicy.REFUSE, expiredBefore, hasRedis8, sink, printer::warn);
+            RdbToCommands dump = new RdbToCommands(
+                    ExistingDataPolicy.REFUSE, expiredBefore, hasRedis8, without, sink, printer::warn);
             Set<String> names = new TreeSet<>();
             AofToCommands log = new AofToCommands(hasRedis8, each -> {
                 names.add(each.command().name());
@@ -114,11 +117,10 @@ final class RedisFileImporter {
                     requireCommand(files, name);
                 }
             } catch (MigrationException e) {
-                throw new MigrationException(e.getMessage() + "; nothing was changed");
+                throw new MigrationException(e.exitCode, e.getMessage() + "; nothing was changed");
             }
             if (dump.isAofBase() && log.commands() == 0 && !files.hasManifest()) {
-                printer.warn(files + " is only the base of Redis's append-only files. For the later writes, import the"
-                        + " folder with the manifest");
+                files.requireAcceptedAsPart(without);
             }
             sum = new Contents(
                     sum.keys() + dump.keys(), sum.expired() + dump.expired(), sum.commands() + log.commands());
@@ -146,7 +148,7 @@ final class RedisFileImporter {
         CommandSplitter splitter = splitter(slot -> {});
         CommandSink sink =
                 each -> run.add(0, splitter.split(List.of(sources.size() > 1 ? replacing(each) : each)), null);
-        RdbToCommands dump = new RdbToCommands(existingData, expiredBefore, hasRedis8, sink, warning -> {});
+        RdbToCommands dump = new RdbToCommands(existingData, expiredBefore, hasRedis8, without, sink, warning -> {});
         AofToCommands log = new AofToCommands(hasRedis8, sink);
         Runnable report = () ->
                 printer.progress("copying: " + count(dump.keys(), "key") + " of " + count(keys, "key") + replayed(log));

@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,6 +78,7 @@ final class RedisReplicationReader implements RedisReplicationLink.ReplicationLi
             int firstServer,
             @Nullable RedisReplicationPosition from,
             boolean hasRedis8,
+            Set<Omission> without,
             CommandOutput batches,
             MigrationProgressPrinter printer) {
         this.source = source;
@@ -94,6 +96,7 @@ final class RedisReplicationReader implements RedisReplicationLink.ReplicationLi
                 ExistingDataPolicy.REFUSE,
                 0,
                 hasRedis8,
+                without,
                 command -> batches.add(List.of(command), false, null),
                 printer::warn);
     }

@@ -12,8 +12,15 @@ interface SourceFence {
     /** Inspects the source, before any other method but {@link #problem}. Returns whether an earlier attempt has set the fence. */
     boolean inspect(MigrationTargetClient target, MigrationProgressPrinter printer) throws InterruptedException;
 
-    /** @param target the address of the cluster that gets the data */
+    /**
+     * Sets the fence. Afterwards the source's streams have all its writes.
+     *
+     * @param target the address of the cluster that gets the data
+     */
     void set(String target) throws InterruptedException;
+
+    /** Whether the fence that is set also refuses reads, and has released the clients that wait. */
+    boolean refusesReads() throws InterruptedException;
 
     /** Returns false if the source may still refuse writes. */
     boolean remove() throws InterruptedException;

@@ -3,7 +3,10 @@ package dev.huck.example.clone.migrate;
 import dev.huck.example.clone.command.dump.StandbyCopy;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** {@code bin/clone promote}: lets a standby whose source is gone accept writes. */
@@ -13,7 +16,7 @@ final class StandbyPromotion {
 
     private StandbyPromotion() {}
 
-    static void promote(List<MigrationTargetClient> groups, MigrationProgressPrinter printer)
+    static void promote(List<MigrationTargetClient> groups, Set<Omission> without, MigrationProgressPrinter printer)
             throws InterruptedException {
         List<RedisImportStatus> earlier = RedisImportStatus.of(groups);
         long before = completeUpTo(earlier);
@@ -30,24 +33,35 @@ final class StandbyPromotion {
                     "a new copy is still arriving from the source, so nothing was changed: wait until follow is up to date and use"
                             + " follow --switch, which loses no write, or stop follow and run promote again");
         }
+        requireWholeTransactions(statuses);
+        Map<Omission, String> omissions = new HashMap<>(statuses.get(0).source().omissions());
+        omissions.keySet().removeAll(without);
+        omissions.replaceAll((kind, description) -> "follow has last found that " + description);
+        Omission.requireNone(omissions);
         MigrationSwitchover.end(groups, statuses);
         if (statuses.stream().anyMatch(status -> status.newCopy().isHidden())) {
             printer.print("discarded the new copy, which was not complete");
         }
-        statuses.stream()
-                .map(RedisImportStatus::failureOfVisibleCopy)
-                .filter(failure -> !failure.isEmpty())
-                .forEach(failure -> printer.warn("a transaction may be incomplete: " + failure));
         printer.print("promoted: the cluster accepts writes. "
                 + (upTo == 0
                         ? "The source has not said up to when the copy is complete"
-                        : "It has all writes that the source acknowledged before " + Instant.ofEpochMilli(upTo)
-                                + ", and may lack later ones"));
+                        : "It has all writes of keys and functions that the source acknowledged before "
+                                + Instant.ofEpochMilli(upTo) + ", and may lack later ones"));
         if ("1".equals(groups.get(0).info("follow").get("fenced"))) {
-            printer.warn("the cluster is also fenced, so it refuses writes until you send it REPLICATION UNFENCE");
+            printer.warn("the cluster is also fenced, so it refuses clients until you send it REPLICATION UNFENCE");
         }
         printer.print("If the source returns, keep clients away from it, and send it REPLICATION FENCE "
                 + groups.get(0).addresses());
+    }
+
+    private static void requireWholeTransactions(List<RedisImportStatus> statuses) {
+        for (RedisImportStatus status : statuses) {
+            if (!status.failureOfVisibleCopy().isEmpty()) {
+                throw new MigrationException("the cluster may have only a part of a transaction: "
+                        + status.failureOfVisibleCopy()
+                        + ". Let follow take a new copy, or accept that with the command IMPORT END");
+            }
+        }
     }
 
     /** The position stays that of the old copy meanwhile, so only the steps show that the source is running. */

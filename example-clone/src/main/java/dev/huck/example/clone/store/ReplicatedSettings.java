@@ -57,6 +57,10 @@ public record ReplicatedSettings(
     public static final String GRANTS = "memory-grants";
     public static final String SCRIPT_FLUSHES = "script-flushes";
 
+    /** Why a cluster can't both evict keys and take a copy. */
+    public static final String EVICTS_COPY = "a cluster that evicts keys would lose some of those that import or follow"
+            + " copies: keep its maxmemory at 0 until it accepts writes";
+
     private static final Set<String> HIDDEN = Set.of(SHARD, GRANTS, SCRIPT_FLUSHES);
     /** The settings that need {@link CommandVersionGate#REDIS_7_4_VERSION}. */
     static final Set<String> SINCE_REDIS_7_4 = Set.of(SCRIPT_MAX_STEPS, SCRIPT_MAX_MEMORY);
@@ -147,6 +151,11 @@ public record ReplicatedSettings(
     public void addTo(StateChecksum checksum) {
         StateChecksum.Part part = checksum.part("settings");
         stored().forEach((name, value) -> part.add(name + "=" + value));
+    }
+
+    /** Whether keys are evicted when the data grows. */
+    public boolean evicts() {
+        return maxMemory != 0 && policy != EvictionPolicy.NOEVICTION;
     }
 
     /** Returns a word that changes with {@code maxmemory} and its policy. */

@@ -15,10 +15,12 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -95,7 +97,7 @@ class MigrationSwitchoverTest {
         isEndRefused = false;
         run();
         assertTrue(isOpened && isStopped());
-        assertTrue(printed.toString(US_ASCII).strip().endsWith("or receives " + SET + 2));
+        assertTrue(printed.toString(US_ASCII).contains("or receives " + SET + 2 + "\n"));
     }
 
     @Test
@@ -139,7 +141,10 @@ class MigrationSwitchoverTest {
                 ServerSocket old = listen(command -> source(command).replace(version, "6.2.6"))) {
             SourceMasters masters =
                     new SourceMasters(List.of(new SourceRedis(at(recent)), new SourceRedis(at(old))), null);
-            String message = assertThrows(MigrationException.class, switchover(masters, List.of())::run)
+            String message = assertThrows(
+                            MigrationException.class,
+                            switchover(masters, List.of(new MigrationTargetClient(List.of(at(recent)), line -> {})))
+                                    ::run)
                     .getMessage();
             assertTrue(message.contains(at(old) + ", which reports version 6.2.6"), message);
             assertFalse(isStopped());
@@ -159,6 +164,20 @@ class MigrationSwitchoverTest {
             assertTrue(fence.remove());
             assertEquals(Map.of(), movedTo);
             assertThrows(MigrationException.class, () -> fence.set("ignored"));
+        }
+    }
+
+    @Test
+    void fenceOfHuckWaitsUntilNoElementCanBePushedBack() throws Exception {
+        Map<String, String> movedTo = new ConcurrentHashMap<>();
+        AtomicInteger unconfirmed = new AtomicInteger(3);
+        try (ServerSocket home = listen(command -> command.equals("INFO stats")
+                ? "+unconfirmed_pops:" + unconfirmed.decrementAndGet()
+                : group("home", command, movedTo))) {
+            SourceFence fence = new HuckFence(List.of(new MigrationTargetClient(List.of(at(home)), line -> {})));
+            fence.set("new");
+            assertEquals(0, unconfirmed.get());
+            assertFalse(fence.refusesReads(), "the status of Huck 1.0 lacks that field");
         }
     }
 
@@ -188,7 +207,10 @@ class MigrationSwitchoverTest {
 
     private MigrationSwitchover switchover(SourceMasters source, List<MigrationTargetClient> groups) {
         return new MigrationSwitchover(
-                source, groups, new MigrationProgressPrinter(new PrintStream(printed, true, US_ASCII)));
+                source,
+                groups,
+                EnumSet.allOf(Omission.class),
+                new MigrationProgressPrinter(new PrintStream(printed, true, US_ASCII)));
     }
 
     private void run() throws Exception {

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ class RedisDataFilesTest {
     @TempDir
     Path folder;
 
+    private Set<Omission> without = Set.of();
     private final List<String> warnings = new ArrayList<>();
 
     private static String commands(String... lines) {
@@ -46,17 +48,17 @@ class RedisDataFilesTest {
         CommandSink sink = each -> found.add(each.database() + " "
                 + each.command().name() + " " + each.command().string(0));
         files.read(
-                new RdbToCommands(ExistingDataPolicy.REFUSE, 0, true, sink, warnings::add),
+                new RdbToCommands(ExistingDataPolicy.REFUSE, 0, true, without, sink, warnings::add),
                 new AofToCommands(true, sink));
         return found;
     }
 
     private List<String> read(String content) throws IOException {
-        return read(RedisDataFiles.at(write("data", content)));
+        return read(RedisDataFiles.at(write("data", content), without));
     }
 
     private void assertRefused(Path given, String reason) {
-        String message = assertThrows(MigrationException.class, () -> read(RedisDataFiles.at(given)))
+        String message = assertThrows(MigrationException.class, () -> read(RedisDataFiles.at(given, without)))
                 .getMessage();
         assertTrue(message.contains(reason), message);
     }
@@ -109,8 +111,8 @@ class RedisDataFilesTest {
                 file a.11.incr.aof seq 11 type i
                 """);
         List<String> expected = List.of("2 set old", "1 incr nine", "0 incr ten");
-        assertEquals(expected, read(RedisDataFiles.at(folder)));
-        assertEquals(expected, read(RedisDataFiles.at(manifest)));
+        assertEquals(expected, read(RedisDataFiles.at(folder, without)));
+        assertEquals(expected, read(RedisDataFiles.at(manifest, without)));
     }
 
     @Test
@@ -123,13 +125,15 @@ class RedisDataFilesTest {
         assertRefused(write("a.manifest", "file ../a seq 1 type b\n"), "damaged");
         assertRefused(write("a.manifest", "file a seq 1 type b\nfile a.1.in"), "damaged");
         assertRefused(write("a.manifest", ""), "lists no file");
+        without = Set.of(Omission.MANIFEST);
+        assertEquals(List.of("2 set old"), read(RedisDataFiles.at(folder.resolve("a.1.base.rdb"), without)));
         write("b.manifest", "");
         assertRefused(folder, "more than one");
     }
 
     @Test
     void appendOnlyFileThatGrowsIsRefused() throws IOException {
-        RedisDataFiles files = RedisDataFiles.at(write("data", DUMP));
+        RedisDataFiles files = RedisDataFiles.at(write("data", DUMP), without);
         write("data", DUMP + commands("INCR a"));
         String message =
                 assertThrows(MigrationException.class, () -> read(files)).getMessage();
@@ -137,9 +141,11 @@ class RedisDataFilesTest {
     }
 
     @Test
-    void moduleDataOutsideOfKeysIsSkippedWithOneWarning() throws IOException {
+    void moduleDataOutsideOfKeysIsRefusedUnlessItIsLeftKnowingly() throws IOException {
         String type = "\201\105\342\122\070\337\221\054\003";
         String data = "\367" + type + "\2\1" + "\1\7" + "\3four" + "\4eight..." + "\5\2ab" + "\0";
+        assertRefused(write("data", "REDIS0009" + data + END), "--without modules");
+        without = Set.of(Omission.MODULES);
         assertEquals(List.of("0 set k"), read("REDIS0009" + data + "\0\1k\1v" + data + END));
         assertEquals(List.of("left out data of the module type ReJSON-RL that belongs to no key"), warnings);
         assertRefused(write("data", "REDIS0009\7\1k" + type + "\0" + END), "module type ReJSON-RL (key 'k'");

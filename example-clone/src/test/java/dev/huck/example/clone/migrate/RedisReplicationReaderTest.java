@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class RedisReplicationReaderTest {
@@ -21,6 +22,7 @@ class RedisReplicationReaderTest {
             0,
             null,
             true,
+            Set.of(),
             (commands, isTransaction, after) -> batches.add(0, commands, after),
             new MigrationProgressPrinter(System.out));
 

@@ -21,7 +21,7 @@ class SourceHistoryTest {
 
     @Test
     void huckHasLostWritesBeyondTheEndOfAnIdAndThoseOfAMissingTerm() {
-        HuckStreamStatus end = new HuckStreamStatus(id(40), 500, Map.of(id(20), 100L), "", false);
+        HuckStreamStatus end = new HuckStreamStatus(id(40), 500, Map.of(id(20), 100L), "", false, false);
         assertEquals(History.SHARED, historyOf(end, id(40), 500));
         assertEquals(History.DIVERGED, historyOf(end, id(40), 501));
         assertEquals(History.SHARED, historyOf(end, id(20), 100));
@@ -31,9 +31,9 @@ class SourceHistoryTest {
 
     @Test
     void huckHasForgottenAnOldIdOnlyIfItHadToMakeRoom() {
-        assertEquals(History.DIVERGED, historyOf(new HuckStreamStatus("", 0, Map.of(), "", false), id(10), 50));
+        assertEquals(History.DIVERGED, historyOf(new HuckStreamStatus("", 0, Map.of(), "", false, false), id(10), 50));
         Map<String, Long> earlier = new HashMap<>();
-        HuckStreamStatus end = new HuckStreamStatus(id(1_000), 500, earlier, "", false);
+        HuckStreamStatus end = new HuckStreamStatus(id(1_000), 500, earlier, "", false, false);
         while (earlier.size() < ReplicationStream.MAX_EARLIER_IDS) {
             assertEquals(History.DIVERGED, historyOf(end, id(10), 50));
             earlier.put(id(20 + 2L * earlier.size()), 100L);

@@ -4,10 +4,12 @@ import static dev.huck.raft.api.Arity.arity;
 
 import dev.huck.example.clone.command.script.ScriptCommands;
 import dev.huck.example.clone.command.support.DiscardingReply;
+import dev.huck.example.clone.command.support.Fence;
 import dev.huck.example.clone.command.support.ReadOnlyMode;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ReadyKeys;
+import dev.huck.example.clone.store.ReplicatedSettings;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
@@ -287,7 +289,11 @@ public final class RedisImportCommands {
         }
         // If the run ID is already current, this command is a retry and changes nothing.
         boolean isRetry = progress.run().equals(command.string(1));
-        if (!isRetry && isCopy(command)) {
+        if (!isRetry
+                && context.version() >= CommandVersionGate.HUCK_2_VERSION
+                && database.settings().evicts()) {
+            throw new CommandException("ERR " + ReplicatedSettings.EVICTS_COPY);
+        } else if (!isRetry && isCopy(command)) {
             beginCopy(context, command);
         } else if (!isRetry) {
             if (command.count() == 2 && (isActive() || hasData())) {
@@ -295,7 +301,7 @@ public final class RedisImportCommands {
             }
             progress = RedisImportProgress.NONE.withRun(command.string(1));
             copy.reset();
-            readOnly.setMovedTo(""); // The data comes back.
+            readOnly.setFence(Fence.NONE); // The data comes back.
         }
         reply.ok();
     }

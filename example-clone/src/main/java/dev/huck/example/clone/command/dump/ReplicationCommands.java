@@ -2,10 +2,12 @@ package dev.huck.example.clone.command.dump;
 
 import static dev.huck.raft.api.Arity.arity;
 
+import dev.huck.example.clone.command.support.Fence;
 import dev.huck.example.clone.command.support.ReadOnlyMode;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.CrossSlotCheck;
 import dev.huck.example.clone.store.Database;
+import dev.huck.example.clone.store.ReadyKeys;
 import dev.huck.example.clone.store.ReplicatedSettings;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
@@ -38,6 +40,9 @@ public final class ReplicationCommands {
     /** The field of the status with the real size of the group's backlog. */
     static final String BACKLOG_SIZE = "backlog-size";
 
+    /** The field that the status has while the fence refuses reads. */
+    public static final String REFUSES_READS = "refuses-reads";
+
     private static final String NAME = "replication";
     private static final String STOP = "replication-stop";
     private static final long MIN_BACKLOG_BYTES = 16 << 10;
@@ -61,18 +66,14 @@ public final class ReplicationCommands {
         table.container(NAME, "Commands for a cluster that is followed.");
         table.read("replication|status", arity(1), this::status, spec -> admin(spec)
                 .help("Returns the offset of the replication stream, and where the data has moved to."));
-        table.write(
-                "replication|fence",
-                arity(2),
-                since5((context, command) -> readOnly.setMovedTo(command.string(1))),
-                spec -> inAllGroups(spec)
-                        .check(ReplicationCommands::checkPlace)
-                        .help("Refuses all further writes, with an error that names the data's new place.", "place"));
+        table.write("replication|fence", arity(2), since5(this::fence), spec -> inAllGroups(spec)
+                .check(ReplicationCommands::checkPlace)
+                .help("Refuses all further reads and writes, with an error that names the data's new place.", "place"));
         table.write(
                 "replication|unfence",
                 arity(1),
-                since5((context, command) -> readOnly.setMovedTo("")),
-                spec -> inAllGroups(spec).help("Accepts writes again."));
+                since5((context, command) -> readOnly.setFence(Fence.NONE)),
+                spec -> inAllGroups(spec).help("Serves clients again."));
         table.write("replication|backlog", arity(2), this::setBacklog, spec -> inAllGroups(spec)
                 .check(ReplicationCommands::backlogBytes)
                 .help("Sets how much of the replication stream is kept for a follower that has to continue.", "size"));
@@ -101,6 +102,18 @@ public final class ReplicationCommands {
             change.accept(context, command);
             reply.ok();
         };
+    }
+
+    private void fence(WriteContext context, Command command) {
+        boolean refusesReads = context.version() >= CommandVersionGate.HUCK_2_VERSION;
+        readOnly.setFence(new Fence(command.string(1), refusesReads));
+        if (refusesReads) {
+            database.keyReporter().allChanged();
+            // The blocked commands run again, and are refused.
+            for (int number = 0; number < Database.COUNT; number++) {
+                ReadyKeys.signalDatabaseReplaced(context, number);
+            }
+        }
     }
 
     /** Refuses a write of a follower's link, if a member is known to lack it. */
@@ -175,11 +188,14 @@ public final class ReplicationCommands {
                 stream.earlierIds().stream()
                         .map(each -> List.of(each.id(), each.end()))
                         .toList());
-        fields.put("moved-to", readOnly.movedTo());
+        fields.put("moved-to", readOnly.fence().place());
         fields.put("is-standby", imports.isActive() ? 1 : 0);
         fields.put(BACKLOG_SIZE, stream.ownBacklogBytes());
         if (stream.backlogBytes() != stream.requestedBacklogBytes()) {
             fields.put("backlog-size-requested", stream.requestedBacklogBytes());
+        }
+        if (readOnly.fence().refusesReads()) {
+            fields.put(REFUSES_READS, 1);
         }
         reply.value(fields);
     }
@@ -197,7 +213,7 @@ public final class ReplicationCommands {
         Map<String, String> lines = new LinkedHashMap<>();
         lines.put("followers", Integer.toString(backlog == null ? 0 : backlog.readerCount()));
         lines.put("followed_backlog_bytes", Long.toString(backlog == null ? 0 : backlog.end() - backlog.first()));
-        lines.put("fenced", readOnly.movedTo().isEmpty() ? "0" : "1");
+        lines.put("fenced", readOnly.fence().isSet() ? "1" : "0");
         imports.lagMillis().ifPresent(lag -> lines.put("standby_lag_ms", Long.toString(lag)));
         return lines;
     }
@@ -205,13 +221,13 @@ public final class ReplicationCommands {
     /** Returns the snapshot's last section; null if all of its state is at the default, so that earlier releases can read the snapshot. */
     public @Nullable Snapshot capture() {
         CrossSlotCheck.State findings = database.crossSlotCheck().capture();
-        String movedTo = readOnly.movedTo();
-        if (stream.isDefault() && movedTo.isEmpty() && findings.equals(CrossSlotCheck.State.OFF)) {
+        Fence fence = readOnly.fence();
+        if (stream.isDefault() && !fence.isSet() && findings.equals(CrossSlotCheck.State.OFF)) {
             return null;
         }
         Snapshot ofStream = stream.capture();
         return out -> {
-            out.writeUTF(movedTo);
+            out.writeUTF(fence.encode());
             findings.write(out);
             ofStream.writeTo(out);
         };
@@ -222,7 +238,7 @@ public final class ReplicationCommands {
         CrossSlotCheck.State check = database.crossSlotCheck().capture();
         return ComparableState.blocking(checksum -> {
             checksum.part("replication stream").add(stream.describeReplicatedState());
-            checksum.part("fence").add(readOnly.movedTo());
+            checksum.part("fence").add(readOnly.fence().encode());
             checksum.part("shard check")
                     .add(check.isOn() + " " + check.findings().size());
         });
@@ -230,7 +246,7 @@ public final class ReplicationCommands {
 
     public void restore(DataInput in) throws IOException {
         try {
-            readOnly.setMovedTo(in.readUTF());
+            readOnly.setFence(Fence.decode(in.readUTF()));
         } catch (EOFException e) {
             return;
         }

@@ -2,6 +2,7 @@ package dev.huck.example.clone.command.dump;
 
 import dev.huck.example.clone.command.script.ScriptCommands;
 import dev.huck.example.clone.command.support.DiscardingReply;
+import dev.huck.example.clone.command.support.Fence;
 import dev.huck.example.clone.command.support.ReadOnlyMode;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.KeyspaceChecksum;
@@ -223,7 +224,7 @@ public final class StandbyCopy {
         }
         scripts.discardHiddenLibraries();
         keptFailure = "";
-        readOnly.setMovedTo(""); // The data comes back.
+        readOnly.setFence(Fence.NONE); // The data comes back.
     }
 
     /** Discards the hidden copy, and returns why the visible one can't be continued; empty if it can. */

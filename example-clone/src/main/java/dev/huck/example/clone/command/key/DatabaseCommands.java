@@ -4,6 +4,8 @@ import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.command.support.NumericArguments;
+import dev.huck.example.clone.command.support.ReadOnlyMode;
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ReadyKeys;
 import dev.huck.example.clone.store.ReplicatedSettings;
@@ -22,10 +24,12 @@ import dev.huck.raft.api.WriteContext;
 public final class DatabaseCommands {
     private final Database database;
     private final ReadyKeys readyKeys;
+    private final ReadOnlyMode readOnly;
 
-    public DatabaseCommands(Database database, ReadyKeys readyKeys) {
+    public DatabaseCommands(Database database, ReadyKeys readyKeys, ReadOnlyMode readOnly) {
         this.database = database;
         this.readyKeys = readyKeys;
+        this.readOnly = readOnly;
     }
 
     public void declare(CommandTable.Builder table) {
@@ -93,7 +97,14 @@ public final class DatabaseCommands {
     }
 
     private void configure(WriteContext context, Command command, Reply reply) {
-        database.configure(context, database.settings().with(command));
+        ReplicatedSettings changed = database.settings().with(command);
+        if (context.version() >= CommandVersionGate.HUCK_2_VERSION
+                && readOnly.isImporting()
+                && changed.evicts()
+                && !database.settings().evicts()) {
+            throw new CommandException("ERR " + ReplicatedSettings.EVICTS_COPY);
+        }
+        database.configure(context, changed);
         reply.ok();
     }
 }

@@ -6,11 +6,15 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ReadContext;
+import dev.huck.raft.api.ReadHandler;
 import dev.huck.raft.api.WriteHandler;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses the writes of clients, as a Redis replica does, while the cluster is fenced or copies another server. */
+/**
+ * Refuses the writes of clients, as a Redis replica does, while the cluster is fenced or copies another server. A {@link Fence} also
+ * refuses their reads, whose results would be outdated.
+ */
 public final class ReadOnlyMode {
     /** Marks the context of the writes that an import brings, which are never refused. */
     public interface ImportContext {}
@@ -22,7 +26,7 @@ public final class ReadOnlyMode {
 
     private CommandTable commands = CommandTable.EMPTY;
     private BooleanSupplier isImporting = () -> false;
-    private volatile String movedTo = "";
+    private volatile Fence fence = Fence.NONE;
 
     /** Sets the command table, whose flags mark the commands that change data. */
     public void setCommandTable(CommandTable table) {
@@ -34,18 +38,23 @@ public final class ReadOnlyMode {
         isImporting = check;
     }
 
-    /** Returns where the data went when this cluster was fenced; empty if there is no fence. */
-    public String movedTo() {
-        return movedTo;
+    /** Thread-safe. */
+    public boolean isImporting() {
+        return isImporting.getAsBoolean();
     }
 
-    public void setMovedTo(String place) {
-        movedTo = place;
+    /** Thread-safe. */
+    public Fence fence() {
+        return fence;
+    }
+
+    public void setFence(Fence value) {
+        fence = value;
     }
 
     /** Whether this replica refuses writes. Any thread may ask, but the replica may lag behind the cluster. */
     public boolean isOn() {
-        return isImporting.getAsBoolean() || !movedTo.isEmpty();
+        return isImporting.getAsBoolean() || fence.isSet();
     }
 
     /** Returns the error for a write; null if writes are accepted. */
@@ -55,18 +64,46 @@ public final class ReadOnlyMode {
         } else if (isImporting.getAsBoolean()) {
             return CommandVersionGate.isBeforeRedis8(context) ? VERSION_5_COPY_ERROR : COPY_ERROR;
         }
-        return "READONLY the data has moved to " + movedTo + ": connect to that cluster";
+        return fence.error();
     }
 
     /** Wraps a write handler so that it is refused. The commands of transactions and scripts pass through here too. */
     public WriteHandler around(WriteHandler handler) {
         return (context, command, reply) -> {
+            requireNotMoved(context, command);
             String refusal = refusal(context);
             if (refusal != null && changesData(command)) {
                 throw new CommandException(refusal);
             }
             handler.run(context, command, reply);
         };
+    }
+
+    /** Like {@link #around}, for a read. */
+    public ReadHandler aroundRead(ReadHandler handler) {
+        return (context, command, reply) -> {
+            requireNotMoved(context, command);
+            handler.run(context, command, reply);
+        };
+    }
+
+    private void requireNotMoved(ReadContext context, Command command) {
+        String error = fence.readError();
+        if (error != null && !(context instanceof ImportContext) && !passesFence(command)) {
+            throw new CommandException(error);
+        }
+    }
+
+    /**
+     * Operators still need their commands, and a switchover compares the functions. An internal command settles a pop, or carries
+     * other commands that are checked themselves, unless it stands for a client's blocking read.
+     */
+    private boolean passesFence(Command command) {
+        CommandSpec spec = commands.spec(command);
+        return spec != null
+                && (spec.flags().contains("admin")
+                        || command.name().equals("function")
+                        || (spec.flags().contains("internal") && !spec.flags().contains("blocking")));
     }
 
     /** Whether a command is a client's write. A script is not, because its flags and its commands decide. */

@@ -386,7 +386,8 @@ public final class TransactionCommands {
     private void run(WriteContext context, Command command, Reply reply) throws IOException {
         LoggedTransaction parts = LoggedTransaction.of(command);
         String refusal = CommandVersionGate.isBeforeRedis8(context) ? null : readOnly.refusal(context);
-        if (refusal != null && parts.commands.stream().anyMatch(this::isWrite)) {
+        if (refusal != null
+                && (readOnly.fence().refusesReads() || parts.commands.stream().anyMatch(this::isWrite))) {
             throw new CommandException("EXECABORT Transaction discarded because of: " + refusal);
         }
         eviction.admitTransaction(CommandVersionGate.knownCommands(context, parts.commands));

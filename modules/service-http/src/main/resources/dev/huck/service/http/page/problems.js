@@ -77,7 +77,7 @@ export function showProblems(cluster) {
 export function showStandby(state) {
   const lag = state?.standby_lag_ms;
   const isLate = lag > MAX_LAG_MILLIS;
-  let text = state?.fenced ? 'The cluster refuses writes, because its data has moved to another cluster.' : '';
+  let text = state?.fenced ? 'The cluster refuses its clients, because its data has moved to another cluster.' : '';
   if (state?.partly_fenced) text = 'Only some shards confirm the fence. Send REPLICATION FENCE or REPLICATION UNFENCE again.';
   if (lag !== undefined) text = `This standby is ${span(lag)} behind its source.${isLate ? ' Check that follow runs and reaches the source.' : ''}`;
   byId('standby').hidden = !text;

@@ -552,7 +552,7 @@ public final class StateMachineRunner implements RequestOutcomes {
         if (parts.keyTracker.hasUnsentInvalidations()) {
             inbox.execute(() -> {}); // Reads have displaced keys from the tracking table; the next batch reports those.
         }
-        parts.pubSub.endBatch();
+        parts.pubSub.endBatch(state.machine().pubSubRefusal());
         parts.subscriberReporter.endBatch();
         parts.heap.endBatch();
         parts.applyBatcher.endBatch(positionChanged, hasWaitingClients());

@@ -82,6 +82,7 @@ final class PubSubCommands {
                         .keys(names)
                         .help("Receives " + help + " from now on.", what + " ..."),
                 (client, command) -> {
+                    requireNoRefusal(client);
                     List<ByteBuffer> wanted = names(command);
                     client.changeSubscriptions(own -> own.subscribe(kind, wanted), command);
                 });
@@ -108,7 +109,15 @@ final class PubSubCommands {
             throw new CommandException(
                     "ERR messages need all members to run a newer version of Huck: update them first");
         }
+        requireNoRefusal(client);
         client.write(InternalLogCommands.publish(command.bytes(0), command.bytes(1), sharded));
+    }
+
+    private static void requireNoRefusal(GroupChannel client) {
+        String refusal = client.context().pubSub().machineRefusal();
+        if (refusal != null) {
+            throw new CommandException(refusal);
+        }
     }
 
     private static void query(

@@ -4,6 +4,7 @@ import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.internal.HostPort;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,7 @@ public final class PubSubService {
     private final AtomicLong queuedLineBytes = new AtomicLong();
     private volatile boolean monitored;
     private volatile boolean isRemoved;
+    private volatile @Nullable String machineRefusal;
     private volatile PubSubService scriptMonitors = this;
     private @Nullable HostPort lastLeader;
 
@@ -54,6 +56,11 @@ public final class PubSubService {
     /** Whether this node is no member, and so gets no messages. */
     public boolean isRemoved() {
         return isRemoved;
+    }
+
+    /** Returns the state machine's {@linkplain dev.huck.raft.api.RedisHooks#pubSubRefusal error} for publishing and subscribing. */
+    public @Nullable String machineRefusal() {
+        return machineRefusal;
     }
 
     /** Whether a client has sent {@code MONITOR}. */
@@ -102,8 +109,14 @@ public final class PubSubService {
                 });
     }
 
-    /** Makes the current {@code MONITOR} status visible to other threads. State machine thread only. */
-    public void endBatch() {
+    /** Makes the current {@code MONITOR} status and the {@link #machineRefusal} visible to other threads. State machine thread only. */
+    public void endBatch(@Nullable String refusal) {
         monitored = subscriptions.isMonitored();
+        if (!Objects.equals(refusal, machineRefusal)) {
+            machineRefusal = refusal;
+        }
+        if (refusal != null) { // This also covers a subscription that was admitted just before the refusal.
+            subscriptions.disconnectSubscribers();
+        }
     }
 }
