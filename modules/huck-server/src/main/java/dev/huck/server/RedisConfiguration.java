@@ -101,7 +101,7 @@ final class RedisConfiguration {
         }
     }
 
-    private static boolean hasNodeData(Path directory) {
+    static boolean hasNodeData(Path directory) {
         return Providers.all(Engine.class).stream().anyMatch(engine -> engine.existsIn(directory));
     }
 

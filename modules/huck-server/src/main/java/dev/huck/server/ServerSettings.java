@@ -138,7 +138,6 @@ final class ServerSettings {
      */
     Options options(Supplier<List<String>> backends) {
         Options.Builder options = Options.builder();
-        options.refusesHiddenCommands(true);
         server.kinds.forEach(options::kind);
         errors.collect(() -> {
             if (!isInitOnly()) {
@@ -361,26 +360,24 @@ final class ServerSettings {
         SettingValue id = given(Setting.ID);
         String name = server.name + "-data";
         if (id == null && given(Setting.DIR) == null) {
-            warnIfOtherNodeDirectoryExists(Path.of(name));
+            errors.collect(() -> requireNoNodeWithId(Path.of(name)));
         }
         return Path.of(id == null ? name : name + "-" + URLEncoder.encode(id.value(), StandardCharsets.UTF_8));
     }
 
-    /**
-     * Warns if the directory of a node with an id exists here: a node restarted without its id would start as a new,
-     * empty node.
-     */
-    private static void warnIfOtherNodeDirectoryExists(Path directory) {
+    /** Refuses a new directory beside that of a node with an id, whose clients would otherwise get an empty cluster. */
+    private static void requireNoNodeWithId(Path directory) {
         if (Files.exists(directory)) {
             return;
         }
-        try (DirectoryStream<Path> others = Files.newDirectoryStream(Path.of(""), directory + "-*")) {
+        try (DirectoryStream<Path> others =
+                Files.newDirectoryStream(directory.resolveSibling(""), directory.getFileName() + "-*")) {
             for (Path other : others) {
-                LOG.warn(
-                        "starting a new node in {}, although {} exists: to start that node, pass its id (-n)",
-                        directory,
-                        other);
-                return;
+                if (RedisConfiguration.hasNodeData(other)) {
+                    throw new UsageException(
+                            "a node has its data in " + other + ": to start that node, pass its id (-n);"
+                                    + " to start a new node, pass another id, or -d " + directory);
+                }
             }
         } catch (IOException e) {
             LOG.debug("can't list the current folder", e);

@@ -9,12 +9,16 @@ import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Redirect;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -93,6 +97,22 @@ class HuckServerTest {
     @CsvSource({"'', ticket-data", "-n 1, ticket-data-1", "-n a/../b, ticket-data-a%2F..%2Fb", "-n 1 -d x, x"})
     void defaultDirectoryIncludesTheNodeId(String line, String directory) {
         assertEquals(Path.of(directory), options(line).directory());
+    }
+
+    @Test
+    void forgottenIdDoesNotStartAnEmptyNode(@TempDir Path folder) throws IOException {
+        // The program's name is the start of the default directory's path.
+        HuckServer program = HuckServer.of(folder.resolve("ticket").toString(), () -> null);
+        Function<String[], Options> parse = words -> new ServerSettings(program, words, Map.of()).options(List::of);
+        Path first = Files.createDirectory(folder.resolve("ticket-data-1"));
+        assertEquals(folder.resolve("ticket-data"), parse.apply(new String[0]).directory());
+
+        Files.createFile(first.resolve("node"));
+        String message = assertThrows(UsageException.class, () -> parse.apply(new String[0]))
+                .getMessage();
+        assertTrue(message.contains(first + ": to start that node, pass its id"), message);
+        assertEquals(first, parse.apply(new String[] {"-n", "1"}).directory());
+        assertEquals(Path.of("new"), parse.apply(new String[] {"-d", "new"}).directory());
     }
 
     @Test

@@ -46,7 +46,6 @@ final class NodeProgram {
 
     /** Adds the leader tasks, and applies the customizers. */
     void customize(Options.Builder options) {
-        options.refusesHiddenCommands(true);
         tasks.addTo(options);
         customizers.forEach(customizer -> customizer.customize(options));
     }

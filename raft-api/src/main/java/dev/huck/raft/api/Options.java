@@ -166,11 +166,10 @@ public final class Options {
 
     /**
      * Whether the node refuses to start if a state machine without a {@link CommandTable} handles a built-in command,
-     * such as {@code TIME}, which the node answers itself. If false, the node only logs a warning, because older
-     * programs may have such commands. A table that declares a built-in command is always refused. {@code huck-server}
-     * sets this option.
+     * such as {@code TIME}, which the node answers itself. If false, the node only logs a warning, and the command
+     * never reaches the state machine. A table that declares a built-in command is always refused.
      *
-     * @return default false
+     * @return default true
      */
     public boolean refusesHiddenCommands() {
         return values.refusesHiddenCommands;
@@ -732,7 +731,7 @@ public final class Options {
         private int leaderPriority = 1;
         private boolean readmit;
         private boolean joinsIfInvited;
-        private boolean refusesHiddenCommands;
+        private boolean refusesHiddenCommands = true;
         private int protocolMax;
         private boolean holdVersion;
         private @Nullable String backend;

@@ -426,14 +426,16 @@ final class BuiltInCommandsTest {
     }
 
     @Test
-    void shadowedUndeclaredCommandFailsTheStartOnlyInStrictMode() throws IOException {
+    void shadowedUndeclaredCommandFailsTheStartByDefault() throws IOException {
         Machine clashing = new UndeclaredCommandsMachine(command -> switch (command.name()) {
             case "time", "note" -> true;
             default -> throw CommandException.unknown(command);
         });
-        shell.builtIns.check(clashing); // By default there is only a warning, so that older programs keep working.
-        CommandProcessingFixture strict = new CommandProcessingFixture(
-                Options.builder().refusesHiddenCommands(true).build());
+        new CommandProcessingFixture(
+                        Options.builder().refusesHiddenCommands(false).build())
+                .builtIns.check(clashing);
+        CommandProcessingFixture strict =
+                new CommandProcessingFixture(Options.builder().build());
         HuckException.StartFailed refused =
                 assertThrows(HuckException.StartFailed.class, () -> strict.builtIns.check(clashing));
         assertEquals(
