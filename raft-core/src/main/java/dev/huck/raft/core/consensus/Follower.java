@@ -3,6 +3,7 @@ package dev.huck.raft.core.consensus;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.coverage.CoverageMark;
+import dev.huck.raft.core.model.entry.CommittedTerms;
 import dev.huck.raft.core.model.message.RaftMessage.Append;
 import dev.huck.raft.core.model.message.RaftMessage.AppendReply;
 import dev.huck.raft.core.model.message.RaftMessage.ChunkUnavailable;
@@ -130,10 +131,10 @@ final class Follower implements RoleState {
      */
     private void checkAgainstCommittedTerm(long index, long term) {
         if (index == raft.log.base().index() && term != raft.log.base().term()) {
-            throw new Raft.CommittedEntriesLost(raft.commit, raft.term, index);
+            throw new Raft.CommittedEntriesLost(raft, index);
         }
         if (raft.log.knowsTerm(raft.commit) && term > raft.log.termAt(raft.commit)) {
-            throw new Raft.CommittedEntriesLost(raft.commit, raft.term, index);
+            throw new Raft.CommittedEntriesLost(raft, index);
         }
     }
 
@@ -173,12 +174,11 @@ final class Follower implements RoleState {
         postponeElection();
         stream = Math.max(stream, install.stream());
         round = Math.max(round, install.round());
+        checkAgainstCommittedEntries(install);
         installing = install;
         if (install.position().index() <= raft.commit) {
             // Never install a snapshot that covers only entries that this node has already committed.
             CoverageMark.SNAPSHOT_ALREADY_COMMITTED.reach();
-            checkAgainstCommittedTerm(
-                    install.position().index(), install.position().term());
             sendSnapshotReply(install, 0, true);
         } else if (!storing && raft.outbox.hardStateIsDurable()) {
             // The term must be durable before a snapshot chunk of that term is stored. Otherwise the chunk is ignored,
@@ -187,6 +187,29 @@ final class Follower implements RoleState {
             raft.outbox.add(new RaftEffect.StoreSnapshotChunk(
                     install.position(), install.total(), install.offset(), install.bytes()));
         }
+    }
+
+    /** A snapshot replaces the log without the comparison of an append, so the sender's terms must confirm the committed entries. */
+    private void checkAgainstCommittedEntries(InstallSnapshot install) {
+        long index = raft.lastKnownCommitted();
+        LogPosition position = install.position();
+        if (raft.log.termsThrough(index).contradicts(position)) {
+            throw new Raft.CommittedEntriesLost(raft, position.index());
+        }
+        LogPosition own = new LogPosition(index, raft.log.termAt(index));
+        if (install.committed().contradicts(own)) {
+            throw new Raft.CommittedEntriesLost(raft, index);
+        }
+        CoverageMark.SNAPSHOT_CONFIRMS_EARLIER_TERM.reachIf(index > 0
+                && own.term() < position.term()
+                && !install.committed().ends().isEmpty());
+    }
+
+    /** Returns the committed terms of the member that has sent a snapshot. */
+    CommittedTerms termsSentWith(LogPosition snapshot) {
+        return installing != null && installing.position().equals(snapshot)
+                ? installing.committed()
+                : CommittedTerms.UNKNOWN;
     }
 
     void chunkStored(LogPosition position, long next, boolean complete) {
@@ -231,7 +254,8 @@ final class Follower implements RoleState {
                     chunk.position(),
                     chunk.total(),
                     chunk.offset(),
-                    chunk.bytes()));
+                    chunk.bytes(),
+                    raft.maySendCommittedTerms() ? raft.committedTerms() : CommittedTerms.UNKNOWN));
         }
     }
 

@@ -10,6 +10,7 @@ import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.coverage.CoverageMark;
+import dev.huck.raft.core.model.entry.CommittedTerms;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.entry.SyncedEntries;
 import dev.huck.raft.core.model.message.RaftMessage;
@@ -62,6 +63,8 @@ public final class Raft {
     long commit;
 
     private final ReplicatedTime time;
+    /** The last entry of the log that an earlier run knew to be committed. It is applied again only once a leader has said so. */
+    private final long committedBeforeStart;
 
     RoleState role;
     private long tokens;
@@ -81,6 +84,7 @@ public final class Raft {
         this.term = initial.hardState().term();
         this.vote = initial.hardState().vote();
         this.commit = initial.snapshot().index();
+        this.committedBeforeStart = initial.committedBeforeStart();
         this.time = new ReplicatedTime(initial.stampEnd(), initial.lead(), now);
         this.applyScheduler = new ApplyScheduler(this, initial.snapshot());
         this.largeEntryGrace = new LargeEntryGrace(this);
@@ -264,6 +268,21 @@ public final class Raft {
     /** @return last entry known to be committed */
     public long commitIndex() {
         return commit;
+    }
+
+    /** Returns the last index that this run or an earlier one has known to be committed. No entry up to there is ever replaced. */
+    public long lastKnownCommitted() {
+        return Math.max(commit, committedBeforeStart);
+    }
+
+    /** Returns the terms of the entries up to {@link #commitIndex}. */
+    public CommittedTerms committedTerms() {
+        return log.termsThrough(commit);
+    }
+
+    /** Whether all members understand a snapshot's chunk that carries {@link #committedTerms}. */
+    boolean maySendCommittedTerms() {
+        return Math.min(protocolMax, configuration().protocol()) >= CommittedTerms.MIN_PROTOCOL;
     }
 
     /** Returns the last index that is synced to this node's disk. */
@@ -580,8 +599,8 @@ public final class Raft {
     }
 
     void truncateLog(long from) {
-        if (from <= commit) {
-            throw new CommittedEntriesLost(commit, term, from);
+        if (from <= lastKnownCommitted()) {
+            throw new CommittedEntriesLost(this, from);
         }
         CoverageMark.CONFLICTING_ENTRIES_TRUNCATED.reach();
         CoverageMark.CONFIGURATION_TRUNCATED.reachIf(configurations.current().index() >= from);
@@ -607,6 +626,9 @@ public final class Raft {
             } else {
                 CoverageMark.SNAPSHOT_REPLACES_LOG.reach();
                 log.reset(position);
+                if (role instanceof Follower follower) {
+                    log.rememberCompacted(follower.termsSentWith(position));
+                }
                 outbox.reset(position);
                 configurations.reset(configuration);
                 commit = position.index();
@@ -661,13 +683,16 @@ public final class Raft {
         public final long commit;
         /** The leader's term. */
         public final long term;
-        /** The first index at which the leader has a different entry. */
+        /** An index at which the leader has a different entry. */
         public final long from;
+        /** Whether this node is a voter, according to its own log. */
+        public final boolean isVoter;
 
-        CommittedEntriesLost(long commit, long term, long from) {
-            super("committed up to " + commit + ", replaced from " + from + " in term " + term);
-            this.commit = commit;
-            this.term = term;
+        CommittedEntriesLost(Raft raft, long from) {
+            super("committed up to " + raft.lastKnownCommitted() + ", replaced at " + from + " in term " + raft.term);
+            this.commit = raft.lastKnownCommitted();
+            this.term = raft.term;
+            this.isVoter = raft.configuration().isVoter(raft.self);
             this.from = from;
         }
     }

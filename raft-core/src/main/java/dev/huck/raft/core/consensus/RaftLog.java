@@ -2,6 +2,7 @@ package dev.huck.raft.core.consensus;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.core.model.entry.CommittedTerms;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -32,6 +33,9 @@ final class RaftLog {
     private int cacheStart;
     private long cachedBytes;
     private LogPosition base;
+    /** The terms of the entries up to the base. */
+    private CommittedTerms compacted;
+
     private long last;
     /** The last index together with its term, cached because it is needed many times in every event-loop iteration. */
     private LogPosition end;
@@ -46,6 +50,7 @@ final class RaftLog {
 
     RaftLog(LogPosition base, long cacheBytes) {
         this.base = base;
+        this.compacted = CommittedTerms.UNKNOWN.endingAt(base);
         this.cacheBytes = cacheBytes;
         this.last = base.index();
         this.end = base;
@@ -159,6 +164,7 @@ final class RaftLog {
 
     void reset(LogPosition to) {
         base = to;
+        compacted = CommittedTerms.UNKNOWN.endingAt(to);
         last = to.index();
         end = to;
         persisted = last;
@@ -187,10 +193,28 @@ final class RaftLog {
     }
 
     void compact(long through) {
+        compacted = termsThrough(through);
         base = new LogPosition(through, termAt(through));
         terms.truncatePrefix(through);
         sizes.truncatePrefix(through);
         evictThrough(through);
+    }
+
+    /** Adds what is known of the terms before the base, from the terms of a log that contains the base. */
+    void rememberCompacted(CommittedTerms known) {
+        compacted = known.endingAt(base);
+    }
+
+    /** Returns the terms of all entries up to a committed index, which must not be before the base. */
+    CommittedTerms termsThrough(long index) {
+        CommittedTerms known = compacted;
+        long end = base.index();
+        while (end < index) {
+            long term = termAt(end + 1);
+            end = terms.lastWithTermAtMost(index, term);
+            known = known.endingAt(new LogPosition(end, term));
+        }
+        return known;
     }
 
     /** Records that a write has been issued that brings the stored log up to the current last entry. */

@@ -7,6 +7,8 @@ import dev.huck.raft.core.model.cluster.ConfigurationHistory;
 import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.model.cluster.HardState;
+import dev.huck.raft.core.model.coverage.CoverageMark;
+import dev.huck.raft.core.model.entry.CommittedTerms;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.entry.SalvagedTail;
 import java.util.random.RandomGenerator;
@@ -24,6 +26,7 @@ public final class RaftStateLoader {
     private final ConfigurationHistory configurations;
     private long stampEnd;
     private long lead;
+    private long committedBeforeStart;
     private DataLossCause loss = DataLossCause.NONE;
     private @Nullable SalvagedTail salvagedTail;
 
@@ -133,6 +136,28 @@ public final class RaftStateLoader {
                     + hardState.term() + ": term and vote are lost");
         }
         return new Raft(this, limits, random, now);
+    }
+
+    /**
+     * Protects the entries that an earlier run knew to be committed, as far as the log still has them. Call after the last entry is
+     * loaded. A node that may have lost unsynced entries protects only its snapshot: the durability allows that a majority has lost
+     * them too.
+     */
+    public void protectCommitted(CommittedTerms recorded) {
+        long limit = loss == DataLossCause.POWER ? snapshot.index() : log.lastIndex();
+        for (LogPosition end : recorded.ends()) {
+            // One leader has written all entries of a term, so those before a committed one are committed too.
+            LogPosition kept = new LogPosition(Math.min(end.index(), limit), end.term());
+            if (log.contains(kept)) {
+                committedBeforeStart = kept.index();
+                log.rememberCompacted(recorded);
+            }
+        }
+        CoverageMark.START_PROTECTS_COMMITTED_ENTRIES.reachIf(committedBeforeStart > snapshot.index());
+    }
+
+    long committedBeforeStart() {
+        return committedBeforeStart;
     }
 
     long storeId() {

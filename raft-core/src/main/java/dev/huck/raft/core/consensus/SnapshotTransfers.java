@@ -3,6 +3,7 @@ package dev.huck.raft.core.consensus;
 import dev.huck.raft.core.consensus.PeerProgress.ReplicationMode;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.coverage.CoverageMark;
+import dev.huck.raft.core.model.entry.CommittedTerms;
 import dev.huck.raft.core.model.message.RaftMessage.ChunkUnavailable;
 import dev.huck.raft.core.model.message.RaftMessage.InstallSnapshot;
 import dev.huck.raft.core.model.message.RaftMessage.ServeChunk;
@@ -14,6 +15,12 @@ import java.util.Comparator;
  * the snapshot, and requests each chunk. The state of a transfer is in the peer's {@link PeerProgress}.
  */
 final class SnapshotTransfers {
+    /**
+     * A responsive peer that has ignored so many chunks may have been downgraded, and the quorum that would record that may need the
+     * peer. It gets further chunks in the oldest version of the protocol.
+     */
+    private static final int MAX_IGNORED_CHUNKS = 4;
+
     /** Election timeouts without progress after which another member is asked to send the snapshot. */
     private static final long SOURCE_TIMEOUTS = 2;
     /**
@@ -59,6 +66,7 @@ final class SnapshotTransfers {
             return;
         }
         peer.skippedSources.clear();
+        peer.ignoredChunks = 0;
         sendSnapshot(peer);
     }
 
@@ -183,11 +191,16 @@ final class SnapshotTransfers {
                 chunk.position(),
                 chunk.total(),
                 chunk.offset(),
-                chunk.bytes()));
+                chunk.bytes(),
+                raft.maySendCommittedTerms() && peer.ignoredChunks < MAX_IGNORED_CHUNKS
+                        ? raft.committedTerms()
+                        : CommittedTerms.UNKNOWN));
     }
 
     /** Requests a chunk again after the reply timeout, from another member if the transfer has stalled. */
     void resend(PeerProgress peer) {
+        peer.ignoredChunks =
+                replicator.isResponsive(peer.peer) ? Math.min(peer.ignoredChunks + 1, MAX_IGNORED_CHUNKS) : 0;
         if (peer.source != raft.self && !isSourceProgressing(peer)) {
             CoverageMark.SNAPSHOT_SOURCE_TIMES_OUT.reach();
             switchSnapshotSource(peer);

@@ -396,8 +396,8 @@ public final class RaftNode extends AbstractNode {
         }
 
         @Override
-        public boolean isAheadOfLeader(Throwable failure) {
-            return DataLossErrors.isAheadOfLeader(failure);
+        public boolean isLearnerAheadOfLeader(Throwable failure) {
+            return DataLossErrors.isLearnerAheadOfLeader(failure);
         }
 
         @Override

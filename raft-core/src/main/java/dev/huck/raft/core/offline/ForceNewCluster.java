@@ -18,6 +18,7 @@ import dev.huck.raft.core.model.entry.LoggedEntryDecoder;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.jvm.LogFolder;
 import dev.huck.raft.core.platform.jvm.ProductionEnvironment;
+import dev.huck.raft.core.platform.storage.CommitFile;
 import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
@@ -224,6 +225,7 @@ record ForceNewCluster(
                 if (hasGroups) {
                     file.markGroups(); // A new file would have the format of a cluster without groups.
                 }
+                CommitFile.delete(environment.disk());
                 file.write(singleNodeRecord(environment.randomId()));
                 if (found.isLogIntact() && dropped == null) {
                     // An existing salvaged tail does not belong to the intact log that was checked.

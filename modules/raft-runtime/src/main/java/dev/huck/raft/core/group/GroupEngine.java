@@ -28,8 +28,8 @@ public interface GroupEngine {
         return false;
     }
 
-    /** Whether a replica has stopped with this failure because it has committed entries that its leader lacks. */
-    default boolean isAheadOfLeader(Throwable failure) {
+    /** Whether a replica that does not vote has stopped with this failure because it has committed entries that its leader lacks. */
+    default boolean isLearnerAheadOfLeader(Throwable failure) {
         return false;
     }
 

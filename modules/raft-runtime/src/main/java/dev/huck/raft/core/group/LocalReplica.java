@@ -44,6 +44,9 @@ final class LocalReplica {
     private @Nullable ShardAgent shardAgent;
     private @Nullable ReplicaEndpoint endpoint;
     private boolean hasLostLog;
+    /** Whether the replica has committed entries that its group has lost, so that its folder must be kept. */
+    private boolean isAheadOfGroup;
+
     private volatile boolean isServing;
 
     /** The cluster id that the replica had when it last ran; 0 for none. */
@@ -109,7 +112,7 @@ final class LocalReplica {
             // of
             // the default group, the directory may never learn the number.
             if (number < current.nextId() || isFromFormerCluster) {
-                remove(isSuperseded(record));
+                remove(isAheadOfGroup || isSuperseded(record));
             }
         } else if (opened == null) {
             reconcileClosed(record, replica);
@@ -314,7 +317,8 @@ final class LocalReplica {
 
     private void stopped(ReplicaFolders.OpenedReplica replica, @Nullable Throwable failure) {
         // A learner may have applied entries that the voters have since lost in a power failure.
-        hasLostLog = !isServing && failure != null && supervisor.engine().isAheadOfLeader(failure);
+        hasLostLog = !isServing && failure != null && supervisor.engine().isLearnerAheadOfLeader(failure);
+        isAheadOfGroup = hasLostLog;
         if (hasLostLog) {
             LOG.warn(
                     "this node's new replica of the group '{}' has entries that the group has lost, and is replaced",
@@ -369,8 +373,8 @@ final class LocalReplica {
                     LOG.info("deleted this node's replica of the group '{}'", group);
                 } else {
                     LOG.warn(
-                            "the cluster no longer uses this node's replica of the group '{}'. As the replica is older than"
-                                    + " a restore or a forced configuration, its data is kept in {} until you delete that folder",
+                            "the cluster no longer uses this node's replica of the group '{}'. As the replica may have entries"
+                                    + " that the group lacks, its data is kept in {} until you delete that folder",
                             group,
                             kept);
                 }

@@ -175,6 +175,11 @@ public final class LogWriter {
         });
     }
 
+    /** Runs a task on the log thread once all earlier writes are done. The task neither splits nor delays their batch. */
+    void runAfterBatch(Runnable task) {
+        post(() -> task);
+    }
+
     /** A store that has freed no space by itself is asked to. Otherwise it keeps its spare files for reuse. */
     void releaseSpace(boolean isUrgent, Runnable then) {
         postAfterWrites(() -> {

@@ -228,7 +228,7 @@ public final class RaftEventLoop {
             work.run();
         } catch (Throwable e) {
             broken = true;
-            group.failed.accept(DataLossErrors.explain(e));
+            group.failed.accept(DataLossErrors.explain(e, environment.replica()));
         } finally {
             stallTimer.done(1, environment.nanoTime());
         }
@@ -280,6 +280,7 @@ public final class RaftEventLoop {
         scheduleTick();
         group.replicator.pending.endIteration();
         group.machine.endBatch();
+        group.commitRecorder.onIterationEnd();
     }
 
     /** Announces this node's new incarnation to all members, so that they recognise older copies of this directory. */
@@ -353,6 +354,7 @@ public final class RaftEventLoop {
         if (ticker != null) {
             ticker.cancel();
         }
+        group.commitRecorder.flush();
         group.machine.stop();
         group.replicator.pending.clear();
         HuckException.Stopped gone = new HuckException.Stopped("ERR the node has stopped");

@@ -24,6 +24,7 @@ import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.jvm.StartupReplay;
+import dev.huck.raft.core.platform.storage.CommitFile;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
@@ -66,6 +67,7 @@ final class RaftGroupComponents {
     final RaftReplicator replicator;
     final InboundMessageLimiter inboundLimiter;
     final LogWriter writer;
+    final CommitIndexRecorder commitRecorder;
     final ReplicatedMachine machine;
     final PeerMessenger peers;
     final MembershipRequestHandler membershipRequests;
@@ -141,6 +143,7 @@ final class RaftGroupComponents {
         this.snapshotCoordinator = new SnapshotCoordinator(
                 host, known.storeId(), snapshots, limits.chunkBytes(), machine, mailbox::post, batches);
         RaftStateLoader initial = NodeStartup.recover(log, snapshots.newest(), limits);
+        initial.protectCommitted(CommitFile.read(environment.disk(), known.storeId()));
         this.startupEvents = log.events();
         this.salvagedTailReader = new SalvagedTailReader(log.salvagedTail(), host.files(), mailbox::post);
         this.record = log.record(); // Read the record again, as loading the log may have changed it.
@@ -166,6 +169,7 @@ final class RaftGroupComponents {
         host.disk()
                 .attach(new LogCompactor(raft, loop::step, batches, machine, snapshotCoordinator, writer), snapshots);
         this.writer.setDurability(level);
+        this.commitRecorder = new CommitIndexRecorder(raft, environment.disk(), writer, thread);
         this.peers.setProtocolMax(versions.protocolMax());
         this.duplicateDetector = new DuplicateNodeDetector(
                 environment::nanoTime, peers, environment.random().nextLong());

@@ -10,6 +10,7 @@ import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
 import dev.huck.raft.core.model.cluster.Member.VotingStatus;
 import dev.huck.raft.core.model.cluster.ProgramSummary;
+import dev.huck.raft.core.model.entry.CommittedTerms;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.message.BootstrapAnnouncement;
 import dev.huck.raft.core.model.message.DigestMessage;
@@ -105,6 +106,10 @@ final class PeerMessageDecoder {
      * as possible.
      */
     static int version(PeerMessage message) {
+        if (message instanceof InstallSnapshot install
+                && !install.committed().ends().isEmpty()) {
+            return CommittedTerms.MIN_PROTOCOL;
+        }
         if (message instanceof TransportMessage) {
             return TransportMessage.MIN_PROTOCOL;
         }
@@ -233,7 +238,7 @@ final class PeerMessageDecoder {
     }
 
     /**
-     * Decodes a snapshot chunk. From version 2 on, the leader's store id comes last, if the leader is not the sender.
+     * Decodes a snapshot chunk. Version 2 appends the leader's store id, and version 7 the sender's committed terms.
      */
     private static InstallSnapshot install(long from, long to, long term, PeerFrameReader in, int version)
             throws MalformedFrameException {
@@ -244,7 +249,12 @@ final class PeerMessageDecoder {
         long offset = in.i64();
         byte[] bytes = in.bytes();
         long leader = version < 2 ? from : in.i64();
-        return new InstallSnapshot(from, to, term, leader, stream, round, position, total, offset, bytes);
+        List<LogPosition> ends = new ArrayList<>();
+        for (int left = version < CommittedTerms.MIN_PROTOCOL ? 0 : in.u16(); left > 0; left--) {
+            ends.add(in.position());
+        }
+        return new InstallSnapshot(
+                from, to, term, leader, stream, round, position, total, offset, bytes, new CommittedTerms(ends));
     }
 
     private static @Nullable Applied applied(PeerFrameReader in, int version) throws MalformedFrameException {

@@ -4,6 +4,7 @@ import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.EnumCodes;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.entry.CommittedTerms;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.message.BootstrapAnnouncement;
 import dev.huck.raft.core.model.message.DigestMessage;
@@ -115,8 +116,13 @@ final class PeerMessageEncoder
         out.i64(m.total());
         out.i64(m.offset());
         out.bytes(m.bytes());
-        if (PeerMessageDecoder.isServed(m)) {
+        int version = PeerMessageDecoder.version(m);
+        if (version >= 2) {
             out.i64(m.leader());
+        }
+        if (version >= CommittedTerms.MIN_PROTOCOL) {
+            out.i16(m.committed().ends().size());
+            m.committed().ends().forEach(out::position);
         }
     }
 

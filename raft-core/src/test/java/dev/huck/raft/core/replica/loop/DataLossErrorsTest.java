@@ -27,8 +27,8 @@ class DataLossErrorsTest {
                 .start(ConsensusLimits.DEFAULT, new Random(1), 0);
         Throwable failure = assertThrows(
                 Raft.SnapshotLost.class, () -> raft.step(0, new RaftEvent.StateMachineRebuilt(5, base.index())));
-        String message =
-                String.valueOf(assertInstanceOf(HuckException.StorageFailed.class, DataLossErrors.explain(failure))
+        String message = String.valueOf(
+                assertInstanceOf(HuckException.StorageFailed.class, DataLossErrors.explain(failure, null))
                         .getMessage());
         assertTrue(message.contains("up to 5") && message.contains("after 7"), message);
     }
@@ -36,11 +36,11 @@ class DataLossErrorsTest {
     @Test
     void otherFailuresAreReturnedUnchanged() {
         Throwable failure = new AssertionError("two leaders");
-        assertSame(failure, DataLossErrors.explain(failure));
+        assertSame(failure, DataLossErrors.explain(failure, null));
     }
 
     @Test
     void failureWithOtherCausesDoesNotMeanThatTheNodeIsAheadOfItsLeader() {
-        assertFalse(DataLossErrors.isAheadOfLeader(new IllegalStateException(new IOException("no disk"))));
+        assertFalse(DataLossErrors.isLearnerAheadOfLeader(new IllegalStateException(new IOException("no disk"))));
     }
 }

@@ -1,6 +1,7 @@
 package dev.huck.raft.core.replica.loop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.NodeStatus;
@@ -86,7 +87,7 @@ final class RaftEventLoopTest {
         assertEquals(List.of(), follower.sent(StatusReply.class));
         Throwable failure = cluster.awaitFailure(follower.node.shutdown());
         assertTrue(failure.getMessage().contains("a majority has lost acknowledged entries"), failure.getMessage());
-        assertTrue(DataLossErrors.isAheadOfLeader(failure));
+        assertFalse(DataLossErrors.isLearnerAheadOfLeader(failure), "the follower is a voter");
     }
 
     @Test

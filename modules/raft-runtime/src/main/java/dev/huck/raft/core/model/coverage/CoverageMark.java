@@ -37,6 +37,7 @@ public enum CoverageMark {
     // ---- snapshot transfers
 
     SNAPSHOT_REPLACES_LOG("a received snapshot replaces the log and the state"),
+    SNAPSHOT_CONFIRMS_EARLIER_TERM("the terms that come with a snapshot confirm a committed entry of an earlier term"),
     SNAPSHOT_ALREADY_COMMITTED("a follower declines a snapshot of entries that it has committed"),
     SNAPSHOT_SENT_BY_MEMBER("a member other than the leader sends a chunk of a snapshot"),
     SNAPSHOT_SOURCE_DECLINES("the chosen member has no suitable snapshot, and the leader chooses another"),
@@ -53,6 +54,8 @@ public enum CoverageMark {
     LOG_DAMAGED_DURING_REPAIR("a log is truncated again before its earlier repair has ended"),
     LOG_DAMAGED_BELOW_SNAPSHOT("the damaged entries are covered by a snapshot"),
     LOG_SET_ASIDE("a log whose end is unknown is set aside"),
+    START_PROTECTS_COMMITTED_ENTRIES(
+            "a start finds entries after the snapshot that an earlier run knew to be committed"),
     LOG_MISSING("a node that had a log starts without one"),
     LOG_RESET_TO_SNAPSHOT("a node starts with a snapshot that its log does not reach"),
     UNTRUSTED_ENTRIES_DROPPED("a node drops the entries after its last sync, because a write has failed"),

@@ -3,6 +3,7 @@ package dev.huck.raft.core.model.message;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.entry.CommittedTerms;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -311,6 +312,7 @@ public sealed interface RaftMessage extends PeerMessage {
      * @param position the last entry that the snapshot covers
      * @param total the file's length in bytes
      * @param offset where the chunk belongs
+     * @param committed the sender's committed entries, against which the receiver checks its own
      */
     record InstallSnapshot(
             long from,
@@ -322,8 +324,24 @@ public sealed interface RaftMessage extends PeerMessage {
             LogPosition position,
             long total,
             long offset,
-            byte[] bytes)
+            byte[] bytes,
+            CommittedTerms committed)
             implements RaftMessage {
+        /** Creates a chunk that says nothing about the sender's committed entries. */
+        public InstallSnapshot(
+                long from,
+                long to,
+                long term,
+                long leader,
+                long stream,
+                long round,
+                LogPosition position,
+                long total,
+                long offset,
+                byte[] bytes) {
+            this(from, to, term, leader, stream, round, position, total, offset, bytes, CommittedTerms.UNKNOWN);
+        }
+
         @Override
         public void handle(Handler handler) {
             handler.on(this);

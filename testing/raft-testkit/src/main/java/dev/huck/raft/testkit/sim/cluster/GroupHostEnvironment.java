@@ -76,6 +76,13 @@ final class GroupHostEnvironment extends SimEnvironment {
         process.gate().leave();
     }
 
+    /** No node reads such a folder again, so the simulator forgets it. */
+    @Override
+    public String setReplicaFolderAside(String name) throws IOException {
+        deleteReplicaFolder(name);
+        return name + ".old";
+    }
+
     private void beginChange() throws IOException {
         cost.spend(false);
         if (process.gate().enter()) {

@@ -8,7 +8,9 @@ import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
 import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.cluster.DataLossCause;
 import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.raft.core.platform.storage.CommitFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.testkit.check.DiskStateUseCheck;
 import dev.huck.raft.testkit.sim.machine.CrashableDiskMachine;
@@ -440,10 +442,30 @@ public final class SimCluster {
         long lastCommitted = invariants.onTotalPowerLoss(hosts);
         world.trace(-1, "all hosts lose power; the surviving committed entries end at " + lastCommitted);
         for (SimHost host : hosts) {
-            // A learner whose snapshot covers lost entries would stop, so the operator lets it rejoin with empty disks.
-            if (host.durableSnapshot() > lastCommitted) {
+            // A learner that knows lost entries to be committed would stop, so the operator lets it rejoin with empty
+            // disks.
+            if (host.durableSnapshot() > lastCommitted || protectsEntriesAfter(host, lastCommitted)) {
                 loseDisks(host);
             }
+        }
+    }
+
+    /** Whether a node's next start protects a later entry. It does so unless the node finds that it has lost power itself. */
+    private static boolean protectsEntriesAfter(SimHost host, long index) {
+        try {
+            NodeRecord record = NodeFileReader.read(host.disk());
+            return record != null
+                    && record.loss() == DataLossCause.NONE
+                    && (record.clean() || record.lastDurability() == Durability.HIGH)
+                    && host.log().last().index() > index
+                    && CommitFile.read(
+                                    host.disk().copy().mount(new IoCrashInjector(() -> {}), SimIoModel.NONE),
+                                    record.storeId())
+                            .ends()
+                            .stream()
+                            .anyMatch(end -> end.index() > index);
+        } catch (IOException e) {
+            return false; // The node file is damaged, so the node does not start.
         }
     }
 
