@@ -55,6 +55,8 @@ restore:
   from: ""
   # A time or position before which the restore ends.
   before: ""
+  # Lets the cluster write backups at once, without RAFT RELEASE. Leave it off for a rehearsal.
+  release: false
 
 prometheus:
   # Creates a PodMonitor for the Prometheus Operator, with these labels.

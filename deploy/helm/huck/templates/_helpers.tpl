@@ -78,6 +78,9 @@ securityContext:
 {{- with (.Values.restore).from }}
 - {name: HUCK_RESTORE, value: {{ quote . }}}
 - {name: HUCK_RESTORE_NODES, value: "{{ $.Values.nodes }}"}
+{{- if $.Values.restore.release }}
+- {name: HUCK_RESTORE_RELEASE, value: "true"}
+{{- end }}
 {{- end }}
 {{- with (.Values.restore).before }}
 - {name: HUCK_RESTORE_BEFORE, value: {{ quote . }}}

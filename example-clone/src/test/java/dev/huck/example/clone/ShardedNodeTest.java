@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -100,6 +101,45 @@ class ShardedNodeTest {
                 assertThrows(HuckException.StartFailed.class, () -> Node.open(swapped, CloneMachine::new)
                         .close()),
                 "other keys than those of shard-1");
+    }
+
+    @Test
+    void backupOfBusyShardsIsRestoredOnlyIfTheOperatorAcceptsThat() throws Exception {
+        Path idle;
+        Path busy;
+        try (Node node = Node.open(options("old").shards(2).build(), CloneMachine::new);
+                Client client = node.client();
+                Client writer = node.client()) {
+            awaitShards(client);
+            idle = Path.of(ask(client, "raft", "group", "backup").asString());
+            busy = await().atMost(TIMEOUT)
+                    .until(
+                            () -> {
+                                CompletableFuture<Result> backup =
+                                        client.send("raft", "group", "backup").toCompletableFuture();
+                                while (!backup.isDone()) {
+                                    ask(writer, "mset", "a", 4, "b", 5, "c", 6).orThrow();
+                                }
+                                return Path.of(backup.join().asString());
+                            },
+                            set -> !refusalOf(set).isEmpty());
+        }
+        assertEquals("", refusalOf(idle));
+        assertContains(refusalOf(busy), "clients wrote to shard-0, shard-1 while those were saved");
+        Files.createFile(busy.resolve("shards.partial"));
+        assertEquals("", refusalOf(busy));
+    }
+
+    /** Restores a backup, and returns why that has failed; empty if the keys are there. */
+    private String refusalOf(Path backup) {
+        Options options = options("from-" + backup.getFileName()).restore(backup).build();
+        try (Node node = Node.open(options, CloneMachine::new);
+                Client client = node.client()) {
+            await().atMost(TIMEOUT).until(() -> ask(client, "exists", "a", "b", "c").equals(new Result.Int(3)));
+            return "";
+        } catch (HuckException.StartFailed e) {
+            return String.valueOf(e.getMessage());
+        }
     }
 
     @Test

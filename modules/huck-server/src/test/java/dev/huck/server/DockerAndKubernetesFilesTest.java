@@ -173,7 +173,7 @@ class DockerAndKubernetesFilesTest {
     @Test
     void nodeAcceptsTheSettingsOfTheChart() throws IOException {
         Object container = container(
-                "nodes=6,shards=12,backups.url=s3://bucket/new,backups.secret=aws,restore.from=s3://bucket/old,env.HUCK_MAX_SESSIONS=2000000");
+                "nodes=6,shards=12,backups.url=s3://bucket/new,backups.secret=aws,restore.from=s3://bucket/old,restore.release=true,env.HUCK_MAX_SESSIONS=2000000");
         Map<String, String> environment = new TreeMap<>(Map.of("HUCK_EXPECT", "3"));
         for (Object variable : list(at(container, "env"))) {
             String name = (String) at(variable, "name");
@@ -188,10 +188,12 @@ class DockerAndKubernetesFilesTest {
                 "backup-dir /bucket/new",
                 "restore /bucket/old",
                 "restore-nodes 6",
+                "restore-release yes",
                 "max-sessions 2000000")) {
             assertTrue(settings.contains("\n" + line + " "), line + " is not in " + settings);
         }
         assertEquals("aws", at(container, "envFrom.0.secretRef.name"));
+        assertFalse(container("restore.from=s3://bucket/old").toString().contains("HUCK_RESTORE_RELEASE"));
     }
 
     @Test

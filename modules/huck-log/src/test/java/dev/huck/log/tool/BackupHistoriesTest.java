@@ -94,6 +94,25 @@ class BackupHistoriesTest {
     }
 
     @Test
+    void clusterThatBeginsEmptyInAnotherClustersFolderNeverBecomesTheCurrentOne() throws Exception {
+        start();
+        awaitVerified("");
+        cluster.stop("a");
+        Path former = child(backups, "[0-9a-f]{16}");
+        Node empty = cluster.start("b", options -> options.backupDirectory(backups));
+        Path own = backups.resolve(
+                String.format(Locale.ROOT, "%016x", empty.status().clusterId()));
+        eventually("the new cluster to notice the other", () -> Files.exists(own.resolve("NEWCOMER")));
+        cluster.stop("b");
+
+        HuckLogInvocation verify = HuckLogInvocation.of("verify", backups);
+        assertTrue(verify.code() != 0 && verify.err().contains("several clusters"), verify.err());
+        assertEquals(0, HuckLogInvocation.of("verify", own).code());
+        start();
+        awaitVerified(former + " is the current cluster's folder");
+    }
+
+    @Test
     void verifyTakesTheClusterThatIsAtWorkButARestoreAsksWhichIsMeant() throws Exception {
         start();
         awaitVerified("");

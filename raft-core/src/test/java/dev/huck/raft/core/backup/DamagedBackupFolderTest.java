@@ -161,7 +161,7 @@ class DamagedBackupFolderTest {
             cluster.write(group, ++millis, Command.of("set"));
             Files.copy(cluster.backUp(group), set.fileOf(group));
         }
-        set.writeManifest(SHARDS);
+        set.writeManifest(SHARDS, List.of());
         assertEquals(List.of(), verify(set.path()));
 
         Files.copy(set.fileOf("shard-1"), set.fileOf("shard-0"), StandardCopyOption.REPLACE_EXISTING);

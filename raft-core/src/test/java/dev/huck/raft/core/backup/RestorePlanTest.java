@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -188,20 +189,95 @@ class RestorePlanTest {
                 plan.warnings().stream()
                         .filter(line -> line.startsWith("a command"))
                         .toList());
+
+        assertContains(refusalOfCluster(at(9_050)), "'shard-0' is restored only up to its MSET");
+        acceptUnevenShards();
+        assertEquals(restoredNames(plan), restoredNames(cluster.planOfCluster(at(9_050))));
+    }
+
+    private String refusalOfCluster(RestorePoint.@Nullable Time point) {
+        String refusal = String.valueOf(assertThrows(IOException.class, () -> cluster.planOfCluster(point))
+                .getMessage());
+        assertContains(refusal, "create an empty file " + cluster.home().resolve("shards.partial"));
+        return refusal;
+    }
+
+    private void acceptUnevenShards() throws IOException {
+        Files.createFile(cluster.home().resolve("shards.partial"));
     }
 
     @Test
-    void partThatWasNotArchivedIsNamedAtTheEndAndLeftOutBeforeATime() throws IOException {
+    void shardEndsBeforeACommandOfOtherShardsThatIsLeftOut() throws IOException {
+        Command mset = cluster.split("mset", 2);
+        cluster.write("shard-2", 990, SET);
+        cluster.write("shard-0", 1_000, mset);
+        cluster.write("shard-0", 1_010, Command.of("cause"));
+        cluster.write("shard-2", 1_020, Command.of("effect"));
+        cluster.write("shard-1", 1_040, mset);
+        cluster.confirm(5_000);
+        RestorePlan plan = cluster.planOfCluster(at(1_030));
+        assertEquals(List.of("", "", "set"), restoredNames(plan));
+        assertContains(plan.warnings(), "all groups end at 2030-05-17T14:30:00.999999999Z");
+    }
+
+    @Test
+    void shardThatEndsBeforeTheWritesOfAnotherIsRefusedWithATimeThatWorks() throws IOException {
+        cluster.write("shard-1", 500, SET);
+        cluster.confirm(1_000);
+        cluster.write("shard-0", 3_000, SET);
+        cluster.write("shard-0", 10_000, SET);
+        cluster.confirm(11_000, "shard-1");
+
+        String refusal = refusalOfCluster(null);
+        assertContains(refusal, "'shard-1' is complete only up to " + at(1_000).time());
+        assertContains(refusal, "--restore-before " + at(1_000).time());
+        assertContains(refusalOfCluster(at(3_001)), "'shard-1' is complete only up to");
+        assertEquals(List.of("", "set", ""), restoredNames(cluster.planOfCluster(at(1_000))));
+        acceptUnevenShards();
+        assertEquals(List.of("set set", "set", ""), restoredNames(cluster.planOfCluster(null)));
+    }
+
+    @Test
+    void clusterThatWasStoppedRightAfterAWriteKeepsIt() throws IOException {
+        cluster.confirm(1_000);
+        cluster.write("shard-0", 2_500, SET);
+        cluster.confirm(1_000);
+        assertEquals(List.of("set", "", ""), restoredNames(cluster.planOfCluster(null)));
+    }
+
+    @Test
+    void archivesThatGrowWhileTheyAreReadEndWhereAllWereComplete() throws IOException {
+        cluster.write("shard-1", 500, SET);
+        cluster.confirm(1_000);
+        ArchiveFolder listed = ArchiveFolder.open(cluster.home());
+        cluster.write("shard-0", 60_000, SET);
+        cluster.confirm(61_000);
+        assertEquals(List.of("", "set", ""), restoredNames(RestorePlan.forCluster(listed, null)));
+    }
+
+    @Test
+    void shardWhoseTimesWereAheadIsRefusedUnlessThePointIsACommandOfAllShards() throws IOException {
+        flushWithOneShardAhead(20_000);
+        assertContains(refusalOfCluster(at(59_500)), "'shard-1' may not end where the time suggests");
+        assertEquals(List.of("set set", "set set", "set set"), restoredNames(cluster.planOfCluster(at(60_000))));
+    }
+
+    @Test
+    void commandWithAPartThatWasNotArchivedIsLeftOutUnlessThatPartHasFailed() throws IOException {
         cluster.write("shard-0", 500, SET);
         cluster.write("shard-0", 1_000, cluster.split("mset", 2));
         cluster.confirm(1_005);
-        RestorePlan all = cluster.plan(null);
+        assertEquals(List.of("set", "", ""), restoredNames(cluster.planOfCluster(null)));
+        acceptUnevenShards();
+        RestorePlan all = cluster.planOfCluster(null);
         assertEquals(List.of("set mset", "", ""), restoredNames(all));
         assertContains(all.warnings(), "only 1 of its 2 shards: shard-0 has its MSET at 3:0");
         assertEquals(List.of("set", "", ""), restoredNames(cluster.plan(at(1_005))));
 
         cluster.confirm(3_600_000);
-        assertEquals(List.of("set mset", "", ""), restoredNames(cluster.plan(at(3_000_000))));
+        Files.delete(cluster.home().resolve("shards.partial"));
+        assertEquals(List.of("set mset", "", ""), restoredNames(cluster.planOfCluster(at(3_000_000))));
+        assertEquals(List.of("set mset", "", ""), restoredNames(cluster.planOfCluster(null)));
     }
 
     @Test
@@ -225,7 +301,7 @@ class RestorePlanTest {
                 GroupBackupFinder.find(root, "shard-1", null, 0).source().before());
 
         Files.createFile(cluster.home().resolve("shard-1.partial"));
-        RestorePlan accepted = cluster.plan(null);
+        RestorePlan accepted = cluster.planOfCluster(null);
         assertEquals(List.of("set", "set", ""), restoredNames(accepted));
         assertContains(accepted.warnings(), "'shard-1' is restored as far as possible");
     }
@@ -250,7 +326,7 @@ class RestorePlanTest {
     void archiveOfAnEarlierReleaseIsRestoredWithAWarning() throws IOException {
         cluster.write("shard-0", 3_600_000, SET);
         cluster.archive();
-        RestorePlan plan = cluster.plan(null);
+        RestorePlan plan = cluster.planOfCluster(null);
         assertEquals(List.of("set", "", ""), restoredNames(plan));
         assertContains(plan.warnings(), "no node has recorded");
         assertEquals(List.of(), verify(root));

@@ -194,6 +194,11 @@ final class ShardedArchiveFixture {
         return plan;
     }
 
+    /** Returns the plan that {@code --restore} follows, which ends all shards at one moment. */
+    RestorePlan planOfCluster(RestorePoint.@Nullable Time point) throws IOException {
+        return RestorePlan.forCluster(ArchiveFolder.open(home()), point);
+    }
+
     /** Returns the commands that a restore gives a group. */
     List<Write> restored(RestorePlan plan, String group) throws IOException {
         long end = plan.endOf(group).index();

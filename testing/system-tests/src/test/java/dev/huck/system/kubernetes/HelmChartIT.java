@@ -166,6 +166,7 @@ class HelmChartIT {
         plane.run("kubectl uncordon m0; kubectl cordon m1 m2 m3 m4");
         plane.run(UPGRADE + SHARDS_WITH_TLS + backups + ",singleMachine=true,restore.from=" + backup);
         assertEquals(List.of("m0", "m0", "m0"), podFields("/spec/nodeName"));
+        assertEquals("OK", plane.run(redisCli(0) + " RAFT RELEASE"));
     }
 
     @Test

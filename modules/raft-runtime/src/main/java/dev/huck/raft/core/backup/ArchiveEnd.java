@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param position the position after the last command to restore
  * @param completeUntil the restored data has every write that was acknowledged before this time, in nanoseconds since the epoch
+ * @param lastWrite the time of the last entry to restore, which is not after {@code completeUntil}
  * @param reachesPoint whether the archive reaches the point that was asked for; false if there is no point
  * @param isRecorded whether a node has recorded the archive's progress. Otherwise an idle group can't be told from lost entries
  * @param loss describes the entries after the position that did exist, and would be restored; null if none are known
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 record ArchiveEnd(
         RestorePoint.Position position,
         long completeUntil,
+        long lastWrite,
         boolean reachesPoint,
         boolean isRecorded,
         @Nullable String loss,
@@ -35,18 +37,18 @@ record ArchiveEnd(
     /** Returns the end before an earlier command. */
     ArchiveEnd movedTo(RestorePoint.Position earlier, long time) {
         return new ArchiveEnd(
-                earlier, Math.min(time, completeUntil), reachesPoint, isRecorded, loss, lead, confirmed, doubt);
+                earlier, Math.min(time, completeUntil), Math.min(time, lastWrite), reachesPoint, isRecorded, loss, lead, confirmed, doubt);
     }
 
     /** Returns this end before a part of a split command, whose time in this group is later than its real time by {@code ahead}. */
     ArchiveEnd beforePart(long ahead) {
         return reachesPoint
-                ? new ArchiveEnd(position, completeUntil - ahead, true, isRecorded, loss, lead + ahead, confirmed, null)
+                ? new ArchiveEnd(position, completeUntil - ahead, lastWrite - ahead, true, isRecorded, loss, lead + ahead, confirmed, null)
                 : this;
     }
 
     ArchiveEnd withDoubt(@Nullable String other) {
-        return new ArchiveEnd(position, completeUntil, reachesPoint, isRecorded, loss, lead, confirmed, other);
+        return new ArchiveEnd(position, completeUntil, lastWrite, reachesPoint, isRecorded, loss, lead, confirmed, other);
     }
 
     /** Returns the warning about a doubt, to follow the group's name. */

@@ -309,6 +309,7 @@ final class ArchiveReplay {
                         ? new RestorePoint.Position(lastIndex + 1, 0)
                         : new RestorePoint.Position(lastIndex, lastCommands),
                 completeUntil,
+                Math.min(lastTime, completeUntil),
                 isPointFound,
                 !archive.ownProgress().isEmpty(),
                 isPointFound ? null : loss,

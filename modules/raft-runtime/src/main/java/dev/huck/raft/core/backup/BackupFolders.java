@@ -72,7 +72,10 @@ public final class BackupFolders {
                 missing.add(damage(group.name(), describeMissing(GroupArchive.of(set.path(), group), group)));
             }
         }
-        return new GroupedDirectory(new OfflineBackupInspector(home), groups, () -> missing);
+        List<String> notes = set.describeBusyShards().stream()
+                .map(why -> "a restore needs the empty file " + ShardEnds.acceptanceIn(set.path()) + ", because " + why)
+                .toList();
+        return new GroupedDirectory(new OfflineBackupInspector(home), groups, () -> missing, Optional::empty, notes);
     }
 
     private static NodeDirectory open(ArchiveFolder home, List<String> choice) throws IOException {

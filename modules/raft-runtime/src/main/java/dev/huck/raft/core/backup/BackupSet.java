@@ -1,5 +1,6 @@
 package dev.huck.raft.core.backup;
 
+import java.util.Optional;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.jvm.ReadOnlyDisk;
@@ -14,11 +15,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A folder with one file {@code NAME.backup} for each group, as {@code RAFT GROUP BACKUP} writes it. A backup does not name its group,
- * so the optional file {@code MANIFEST} has a line for each group, with its name and the identity of its snapshot.
+ * so the optional file {@code MANIFEST} has a line for each group, with its name and the identity of its snapshot. A further line names
+ * the shards that had writes during the backup, if there were several.
  */
 record BackupSet(Path path) {
     private static final String SUFFIX = ".backup";
     private static final String MANIFEST = "MANIFEST";
+
+    private static final String BUSY = "# shards with writes during the backup: ";
 
     static String fileName(String group) {
         return group + SUFFIX;
@@ -33,13 +37,31 @@ record BackupSet(Path path) {
         return path.resolve(fileName(group));
     }
 
-    /** Records durably which snapshots the groups' files have. */
-    void writeManifest(List<String> groups) throws IOException {
+    /**
+     * Records durably which snapshots the groups' files have.
+     *
+     * @param busyShards the shards that had writes while the groups were saved. One such shard alone was saved at a moment at which
+     *     all others had their saved states
+     */
+    void writeManifest(List<String> groups, List<String> busyShards) throws IOException {
         StringBuilder lines = new StringBuilder();
         for (String group : groups) {
             lines.append(group).append(identityOf(group)).append('\n');
         }
+        if (busyShards.size() > 1) {
+            lines.append(BUSY).append(String.join(", ", busyShards)).append('\n');
+        }
         ArchiveFiles.writeText(path.resolve(MANIFEST), lines.toString());
+    }
+
+    /** Says why the shards' files are not of one moment; empty if they are, or if an earlier release has written them. */
+    Optional<String> describeBusyShards() throws IOException {
+        return ArchiveFiles.readText(path.resolve(MANIFEST))
+                .lines()
+                .filter(line -> line.startsWith(BUSY))
+                .map(line -> "clients wrote to " + line.substring(BUSY.length())
+                        + " while those were saved one after another, so one may lack a write that precedes a write of another")
+                .findAny();
     }
 
     /** Says that a group's file was written for another group; otherwise null. An operator may have added any backup of the group. */

@@ -97,12 +97,14 @@ public final class BackupSetWriter implements GroupBackupCommand.Writer {
             ArchiveFiles.createFolders(parent);
         } else if (!Files.isDirectory(parent)) {
             throw new NoSuchFileException(parent.toString()); // Its volume may have been unmounted.
+        } else {
+            BackupMounts.ofSystem(options.directory()).requireMounted(parent);
         }
         Path folder = parent.resolve(name);
         Path temporary = Files.createTempDirectory(parent, "incomplete-");
         try {
             try (FileSystemDisk disk = new FileSystemDisk(temporary)) {
-                new BackupSet(temporary).writeManifest(copyAll(groups, disk, missing, group -> {}));
+                copyAll(groups, disk, new BackupSet(temporary), missing, group -> {});
             }
             Files.delete(temporary.resolve("LOCK"));
             for (String group : missing.keySet()) {
@@ -130,7 +132,7 @@ public final class BackupSetWriter implements GroupBackupCommand.Writer {
         };
         FileSystemDisk.deleteAll(local.path());
         try (FileSystemDisk disk = new FileSystemDisk(local.path())) {
-            target.writeManifest(copyAll(groups, disk, missing, upload));
+            copyAll(groups, disk, target, missing, upload);
             upload.onCopied(Groups.DEFAULT);
         } finally {
             FileSystemDisk.deleteAll(local.path());
@@ -142,11 +144,18 @@ public final class BackupSetWriter implements GroupBackupCommand.Writer {
         void onCopied(String group) throws IOException;
     }
 
-    /** Returns the further groups that have supplied a snapshot, and adds the others to {@code missing}, with the reasons. */
-    private List<String> copyAll(Groups groups, Disk disk, Map<String, String> missing, CopyListener listener)
+    /** Copies the groups, and writes the target's manifest. Adds the groups that supply no snapshot to {@code missing}, with the reasons. */
+    private void copyAll(Groups groups, Disk disk, BackupSet target, Map<String, String> missing, CopyListener listener)
             throws IOException {
         List<String> copied = new ArrayList<>();
-        for (GroupRecord group : copy(groups, Groups.DEFAULT, disk).groups().values()) {
+        GroupDirectory directory = copy(groups, Groups.DEFAULT, disk);
+        Map<String, String> lastWrites = new TreeMap<>();
+        for (GroupRecord group : directory.groups().values()) {
+            if (group.isReady() && directory.shards().shardOf(group.name()) >= 0) {
+                lastWrites.put(group.name(), lastWrite(groups, group.name()));
+            }
+        }
+        for (GroupRecord group : directory.groups().values()) {
             if (!group.isReady()) {
                 continue;
             }
@@ -161,7 +170,20 @@ public final class BackupSetWriter implements GroupBackupCommand.Writer {
                 throw new IOException("the group '" + group.name() + "' was dropped meanwhile; try again");
             }
         }
-        return copied;
+        List<String> busyShards = copied.stream()
+                .filter(group -> lastWrites.containsKey(group) && !lastWrite(groups, group).equals(lastWrites.get(group)))
+                .toList();
+        target.writeManifest(copied, busyShards);
+    }
+
+    /** Returns a text that changes with each write to a group. It is an error's text if the group does not answer. */
+    private static String lastWrite(Groups groups, String group) {
+        try (Client client = LocalClient.withoutAudit(groups.client(group))) {
+            Result barrier = client.send("barrier").toCompletableFuture().join();
+            return barrier.isError()
+                    ? barrier.toString()
+                    : client.send("raft", "info", "last_write_index").toCompletableFuture().join().toString();
+        }
     }
 
     /** Copies and verifies a new snapshot of a group, and returns the groups that it lists. */

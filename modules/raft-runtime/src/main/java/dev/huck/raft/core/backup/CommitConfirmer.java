@@ -23,6 +23,7 @@ final class CommitConfirmer {
 
     private CompletableFuture<ArchiveProgress.Confirmation> pending =
             CompletableFuture.completedFuture(ArchiveProgress.Confirmation.NONE);
+    private ArchiveProgress.Confirmation previous = ArchiveProgress.Confirmation.NONE;
     private long askedAt = System.nanoTime() - MIN_INTERVAL_NANOS;
 
     /**
@@ -41,9 +42,16 @@ final class CommitConfirmer {
         long waited = System.nanoTime() - askedAt;
         if (status.leader().isPresent() && waited >= (pending.isDone() ? MIN_INTERVAL_NANOS : TIMEOUT_NANOS)) {
             askedAt = System.nanoTime();
+            previous = latest();
             pending = ask(wallNanos.getAsLong());
         }
         return answer;
+    }
+
+    /** Returns the latest confirmation without a further request, for a replica that has stopped. */
+    ArchiveProgress.Confirmation latest() {
+        ArchiveProgress.Confirmation answer = pending.getNow(ArchiveProgress.Confirmation.NONE);
+        return answer.equals(ArchiveProgress.Confirmation.NONE) ? previous : answer;
     }
 
     private CompletableFuture<ArchiveProgress.Confirmation> ask(long now) {

@@ -229,7 +229,7 @@ final class GroupBackups implements Backups {
             writer = new BackupWriter(
                     folder, cluster, node.options(), admin, snapshots, lastIndexOfEarlierProgram, () -> isStopped);
         }
-        ArchiveProgress.Confirmation confirmed = isStopped ? ArchiveProgress.Confirmation.NONE : confirmer.poll(status);
+        ArchiveProgress.Confirmation confirmed = isStopped ? confirmer.latest() : confirmer.poll(status);
         boolean mayWrite = isStopped || node.isStopping() || history.mayWrite(cluster, node::checkedClusters);
         log.flush(status.appliedIndex(), confirmed, mayWrite);
         if (!mayWrite || !log.continuesArchive()) {
@@ -265,6 +265,7 @@ final class GroupBackups implements Backups {
             return;
         }
         try {
+            node.requireRoot();
             backups.onLogTime(log.lastStamp());
             if (node.usesStore() && admin.status().leader().isEmpty()) {
                 return; // No backup is written without a leader, so a listing would be wasted.

@@ -83,7 +83,7 @@ final class GroupRestorer {
     }
 
     private void prepareGroups(Path from, GroupDirectory old, GroupDirectory restored) throws IOException {
-        RestorePoint point = options.restoreBefore().orElse(null);
+        RestorePoint point = plan == null ? null : plan.point();
         if (point instanceof RestorePoint.Position && !old.groups().isEmpty()) {
             throw refused("its cluster had several groups, and a position belongs to one group's log: give"
                     + " --restore-before the time that huck-log commands prints");

@@ -52,6 +52,9 @@ public record RestoreInput(
         if (!isArchive && options.restoreBefore().isPresent() && Files.exists(path)) {
             throw new BackupSource(path).refused("--restore-before needs a folder that --backup-dir has written");
         }
+        if (set.exists()) {
+            requireOneMoment(set);
+        }
         Path scratch = options.directory().resolve(SCRATCH_FOLDER);
         FileSystemDisk.deleteAll(scratch);
         try {
@@ -68,15 +71,22 @@ public record RestoreInput(
         }
     }
 
+    private static void requireOneMoment(BackupSet set) {
+        try {
+            ShardEnds.requireOneMoment(set.path(), set.describeBusyShards().stream().toList(), "");
+        } catch (IOException e) {
+            throw new BackupSource(set.path()).refused(IoErrors.describe(e));
+        }
+    }
+
     private PreparedBackup replay(Path path, Path scratch) {
         try {
             ArchiveFolder archive = ArchiveFolder.find(path)
                     .orElseThrow(() -> new IOException("it is not a file, nor a folder that --backup-dir has written"));
             History.describe(archive).ifPresent(LOG::warn);
-            RestorePlan plan = new RestorePlan(archive, options.restoreBefore().orElse(null));
-            plan.settle();
-            Path file = new ArchiveReplay(archive, endOfDefaultGroup(plan))
-                    .replaceUsers(ArchivedUsers.atEndOf(archive)::replace)
+            RestorePlan plan = RestorePlan.forCluster(archive, options.restoreBefore().orElse(null));
+            Path file = new ArchiveReplay(plan.home(), endOfDefaultGroup(plan))
+                    .replaceUsers(ArchivedUsers.atEndOf(plan.home())::replace)
                     .runInto(scratch.resolve("replayed"), machines, nodeCommands);
             PreparedBackup prepared = new GroupRestorer(this, archive.path(), plan).prepare(file);
             plan.report();

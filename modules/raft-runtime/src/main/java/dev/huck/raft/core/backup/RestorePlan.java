@@ -59,6 +59,42 @@ final class RestorePlan {
     /** By name, why a group may lack writes from before the point. */
     private final Map<String, String> doubts = new TreeMap<>();
 
+    /** Why the shards would not end at one moment, and a better way than to accept that. */
+    private final List<String> unevenEnds = new ArrayList<>();
+
+    private String remedy = "choose another time with --restore-before, or ";
+
+    /** If some shards had to end early for a command, a time shortly before that at which all can end; otherwise null. */
+    private RestorePoint.@Nullable Time commonEnd;
+
+    /**
+     * Returns the {@linkplain #settle settled} plan for the restore of a cluster. A running cluster extends its archives while they are
+     * read one after another, so its shards may have to end at the time up to which all were complete when the reading began. If one
+     * shard has to end earlier for a split command, all do, because their later writes may depend on what that shard leaves out.
+     *
+     * @throws IOException if the archives can't supply the point, or the shards would not end at one moment
+     */
+    static RestorePlan forCluster(ArchiveFolder home, @Nullable RestorePoint requested) throws IOException {
+        RestorePlan plan = new RestorePlan(home, requested);
+        if (requested == null && plan.shardEnds().areFarApart() && plan.areAllRecordedAndComplete()) {
+            ArchiveFolder again = ArchiveFolder.open(home.path());
+            if (!again.progress().equals(home.progress())) {
+                plan = new RestorePlan(again, new RestorePoint.Time(plan.coverage().completeUntil()));
+            }
+        }
+        plan.settle();
+        RestorePoint.Time earlier = plan.commonEnd;
+        if (earlier != null && Files.notExists(ShardEnds.acceptanceIn(home.path()))) {
+            plan = new RestorePlan(plan.home, earlier);
+            plan.settle();
+            plan.warnings.add("all groups end at " + earlier + ", because a command that reached several shards was under way"
+                    + " afterwards. To end each shard as late as possible instead, create an empty file "
+                    + ShardEnds.acceptanceIn(home.path()));
+        }
+        ShardEnds.requireOneMoment(home.path(), plan.unevenEnds, plan.remedy);
+        return plan;
+    }
+
     /** @throws IOException if the default group's archive can't be used */
     RestorePlan(ArchiveFolder home, @Nullable RestorePoint requested) throws IOException {
         this.home = home;
@@ -123,6 +159,33 @@ final class RestorePlan {
     /** Whether a group's archive can't be read. */
     boolean hasFailures() {
         return !failures.isEmpty();
+    }
+
+    ArchiveFolder home() {
+        return home;
+    }
+
+    /** Returns the point before which the restore ends; null for the end of the archives. */
+    @Nullable
+    RestorePoint point() {
+        return point;
+    }
+
+    private boolean areAllRecordedAndComplete() {
+        return !hasFailures() && ends.values().stream().allMatch(end -> end.isRecorded() && !isIncomplete(end));
+    }
+
+    private boolean isShard(String group) {
+        return directory.shards().shardOf(group) >= 0;
+    }
+
+    private ShardEnds shardEnds() {
+        Map<String, ArchiveEnd> shards = new TreeMap<>(ends);
+        shards.entrySet()
+                .removeIf(end -> !isShard(end.getKey())
+                        || isIncomplete(end.getValue())
+                        || (!end.getValue().reachesPoint() && Files.exists(partialFile(home.path(), end.getKey()))));
+        return new ShardEnds(shards, target, point != null);
     }
 
     GroupDirectory directory() {
@@ -200,13 +263,39 @@ final class RestorePlan {
                         "the group '" + group + "' is restored as far as possible, as requested: " + describe(end));
             }
         });
+        if (refused.isEmpty()) { // The refusal of a group says more.
+            findUnevenEnds(cut);
+        }
         ends.keySet().removeAll(refused.keySet());
         ends.replaceAll((group, end) -> cut.endOf(group));
     }
 
+    private void findUnevenEnds(SplitCommandCut cut) {
+        ShardEnds shards = shardEnds();
+        List<String> early = shards.describeEarly();
+        if (!early.isEmpty()) {
+            remedy = "add the files of another node, or end all groups with --restore-before "
+                    + LoggedEntryDecoder.time(shards.completeUntil()) + ", or ";
+        }
+        warnings.addAll(early);
+        unevenEnds.addAll(early);
+        if (!cut.describeMoves().isEmpty()) {
+            unevenEnds.addAll(cut.describeMoves());
+            cut.describePartial().stream().findFirst().ifPresent(unevenEnds::add);
+        }
+        if (early.isEmpty()) {
+            commonEnd = cut.findUndividedTime(shards.completeUntil());
+        }
+        doubts().forEach((group, doubt) -> {
+            if (isShard(group)) {
+                unevenEnds.add("'" + group + "' " + ArchiveEnd.describeDoubt(doubt));
+            }
+        });
+    }
+
     private SplitCommandCut cut(Predicate<String> isUsed) throws IOException {
         Map<String, ArchiveFolder> shards = new TreeMap<>(archives);
-        shards.keySet().removeIf(group -> directory.shards().shardOf(group) < 0 || !isUsed.test(group));
+        shards.keySet().removeIf(group -> !isShard(group) || !isUsed.test(group));
         SplitCommandCut cut = new SplitCommandCut(shards, ends);
         if (point instanceof RestorePoint.Time time) {
             boolean isEveryShardComplete = shards.size() == directory.shards().count()
@@ -218,8 +307,16 @@ final class RestorePlan {
                     doubts.putIfAbsent(shard, ArchiveEnd.describeAhead(ahead));
                 }
             }
-            warnings.addAll(cut.moveBack(time, isEveryShardComplete));
+            cut.moveBack(ArchiveReplay.nanos(time), isEveryShardComplete);
+        } else if (Files.notExists(ShardEnds.acceptanceIn(home.path()))) {
+            ShardEnds all = shardEnds();
+            // Only the latest parts can still have been on their way to the folder.
+            long end = Math.max(all.completeUntil(), all.lastWrite() - UploadSchedule.PERIOD_NANOS);
+            boolean isEveryShardComplete = all.ends().size() == directory.shards().count()
+                    && all.ends().values().stream().allMatch(ArchiveEnd::isRecorded);
+            cut.moveBack(end, isEveryShardComplete);
         }
+        warnings.addAll(cut.describeMoves());
         warnings.addAll(cut.describePartial());
         return cut;
     }

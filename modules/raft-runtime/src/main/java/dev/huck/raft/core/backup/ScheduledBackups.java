@@ -64,7 +64,9 @@ public final class ScheduledBackups implements Backups {
     private final FormerArchives formerArchives;
     private volatile @Nullable CurrentHistory history;
     private boolean hasCleanupFailed;
+    private boolean hasWarnedOfOthers;
     private volatile @Nullable String progressFailure;
+    private volatile @Nullable String mountFailure;
 
     /**
      * Creates the backups of a node that writes them to {@code root}, and registers their gauges.
@@ -211,10 +213,24 @@ public final class ScheduledBackups implements Backups {
         return home.isFailing();
     }
 
-    /** A folder that vanishes after the start is not created again, because its volume may have been unmounted. */
-    void requireRoot() throws NoSuchFileException {
+    /** A folder that vanishes after the start is not created again, because its volume may have been unmounted. Thread-safe. */
+    void requireRoot() throws IOException {
+        String unmounted = mountFailure;
+        if (unmounted != null) {
+            throw new IOException(unmounted);
+        }
         if (!usesStore() && home.hasFolder() && !Files.isDirectory(root)) {
             throw new NoSuchFileException(root.toString());
+        }
+    }
+
+    /** The system's tables are read once for all groups. */
+    private void checkMounts() {
+        try {
+            BackupMounts.ofSystem(options.directory()).requireMounted(root);
+            mountFailure = null;
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            mountFailure = IoErrors.describe(e);
         }
     }
 
@@ -242,6 +258,9 @@ public final class ScheduledBackups implements Backups {
                 groups.forEach(GroupBackups::confirm);
                 LockSupport.parkNanos(PERIOD_NANOS);
                 continue;
+            }
+            if (!usesStore()) {
+                checkMounts();
             }
             for (GroupBackups group : List.copyOf(groups)) {
                 boolean hasEnded = group.isStopped() && !group.equals(home);
@@ -278,6 +297,7 @@ public final class ScheduledBackups implements Backups {
 
     private void recordProgress(ProgressFile progress, long cluster, boolean prunes) {
         try {
+            requireRoot();
             progress.write();
             if (prunes) {
                 progress.removeDeleted(cluster);
@@ -317,8 +337,19 @@ public final class ScheduledBackups implements Backups {
 
     private void cleanUp(CurrentHistory current) {
         try {
+            requireRoot();
             formerArchives.deleteExpired(current.get(), directory.get());
-            CurrentClusterFile.write(current.get());
+            if (!CurrentClusterFile.isNewcomer(current.get())) {
+                CurrentClusterFile.write(current.get());
+            } else if (!hasWarnedOfOthers) {
+                hasWarnedOfOthers = true;
+                LOG.warn(
+                        "this cluster began empty, but {} has the backups of an earlier cluster. If you want that data, stop"
+                                + " this cluster, and use --restore with the earlier cluster's subfolder. Otherwise give each"
+                                + " cluster its own --backup-dir; this one writes to {}",
+                        root,
+                        current.get().folder());
+            }
             hasCleanupFailed = false;
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
             if (!hasCleanupFailed) {

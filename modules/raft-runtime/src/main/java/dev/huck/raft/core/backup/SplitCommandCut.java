@@ -6,11 +6,13 @@ import dev.huck.raft.core.model.entry.LoggedEntryDecoder;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -18,13 +20,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Moves the ends of the shards' restores back, so that no command is restored in some shards only.
  *
  * <p>A command that has parts on both sides of the point is always left out: each shard ends before its part. That may cut further
  * commands, because shards log concurrent commands in different orders. Those are left out in the same way, if the process ends
- * within {@link #MAX_STEP_BACK_NANOS}. Otherwise only the first step is made, and the commands that it cuts are named.
+ * within {@link #MAX_STEP_BACK_NANOS}. Otherwise only the first step is made, and {@link #describePartial} names the commands that it cuts.
  */
 final class SplitCommandCut {
 
@@ -66,12 +69,13 @@ final class SplitCommandCut {
     }
 
     /**
-     * Moves the ends back from a point, and describes the moves.
+     * Moves the ends back from a point.
      *
+     * @param point in nanoseconds since the epoch
      * @param isEveryShardComplete whether all shards reach the point, so that a part that no archive has would follow the point
      */
-    List<String> moveBack(RestorePoint.Time point, boolean isEveryShardComplete) {
-        long recent = ArchiveReplay.nanos(point) - MAX_STEP_BACK_NANOS;
+    void moveBack(long point, boolean isEveryShardComplete) {
+        long recent = point - MAX_STEP_BACK_NANOS;
         Set<Long> cut = new HashSet<>();
         commands.forEach((id, parts) -> {
             boolean lacksPart = parts.size() < parts.get(0).tag().parts();
@@ -95,6 +99,42 @@ final class SplitCommandCut {
                 break;
             }
         }
+    }
+
+    /**
+     * Returns the latest time before the moved ends at which no command was under way, so that all shards can end there.
+     *
+     * @param latest the time up to which all shards are complete
+     * @return null if no end has moved, or if there is no such time within {@link #MAX_STEP_BACK_NANOS}
+     */
+    RestorePoint.@Nullable Time findUndividedTime(long latest) {
+        if (moved.isEmpty()) {
+            return null;
+        }
+        long start = moved.values().stream().mapToLong(Part::time).reduce(latest, Math::min);
+        long time = start;
+        for (LongSummaryStatistics span : commands.values().stream()
+                .map(SplitCommandCut::span)
+                .sorted(Comparator.comparingLong(LongSummaryStatistics::getMin).reversed())
+                .toList()) {
+            if (span.getMin() <= time && time <= span.getMax()) {
+                time = span.getMin() - 1;
+            }
+        }
+        return time < start - MAX_STEP_BACK_NANOS ? null : new RestorePoint.Time(LoggedEntryDecoder.time(time));
+    }
+
+    /** Returns the times between which a command was under way. A part that no archive has may have followed the others. */
+    private static LongSummaryStatistics span(List<Part> parts) {
+        LongSummaryStatistics times = parts.stream().mapToLong(Part::time).summaryStatistics();
+        if (parts.size() < parts.get(0).tag().parts()) {
+            times.accept(times.getMax() + MAX_STEP_BACK_NANOS);
+        }
+        return times;
+    }
+
+    /** Describes the ends that {@link #moveBack} has moved. */
+    List<String> describeMoves() {
         return moved.values().stream()
                 .map(part -> "the group '" + part.shard() + "' is restored only up to its " + describe(part)
                         + ", so that a command that reached several shards is restored in none")

@@ -145,6 +145,7 @@ final class EntryExecutor {
                 LogEntryCodec.stamp(entry.payload()),
                 LogEntryCodec.seed(entry.payload()),
                 state.readContext().appliedNanos());
+        int engineCommands = 0;
         for (int ordinal = 0; next(calls); ordinal++) {
             Command command = calls.command();
             if (version < versions.oldest() && (!calls.isEngineCommand() || InternalLogCommands.isTick(command))) {
@@ -158,6 +159,7 @@ final class EntryExecutor {
                 listener.onEffectsProcessed();
             }
             if (calls.isEngineCommand()) {
+                engineCommands++;
                 FailedStepCommand failedStep = FailedStepCommand.decode(command);
                 if (failedStep != null && !listener.onFailedStepCommand(failedStep, entry, ordinal)) {
                     return false;
@@ -169,6 +171,9 @@ final class EntryExecutor {
                 listener.onEffectsProcessed();
             }
             state.commandApplied(entry.index(), context.nanos());
+        }
+        if (engineCommands < calls.count()) {
+            state.written(entry.index());
         }
         return true;
     }

@@ -409,6 +409,11 @@ public final class StateMachineRunner implements RequestOutcomes {
         commitListener = commitListener.andThen(listener);
     }
 
+    /** See {@link ReplicatedState#lastWriteIndex}. Thread-safe. */
+    public long lastWriteIndex() {
+        return state.lastWriteIndex();
+    }
+
     /** Sets the listener that the state machine thread calls after each batch that has changed the state. */
     public void onApplied(Runnable listener) {
         appliedListener = listener;

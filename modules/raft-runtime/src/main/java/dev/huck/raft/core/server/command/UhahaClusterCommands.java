@@ -120,6 +120,7 @@ final class UhahaClusterCommands {
         Map<String, String> all = host.stats(status, cluster.engineStatus().stats());
         all.putAll(VersionCommands.info(client, status));
         all.put("id", status.id());
+        all.put("last_write_index", Long.toString(client.runner().lastWriteIndex()));
         all.put(
                 "voter",
                 Boolean.toString(status.members().stream()

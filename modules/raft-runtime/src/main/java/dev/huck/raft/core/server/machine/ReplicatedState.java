@@ -54,6 +54,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     private long term;
     private long stamp;
     private long unverifiedUntil;
+    private volatile long lastWriteIndex;
     private Configuration configuration = Configuration.EMPTY;
     private ReplicatedClientState clients = new ReplicatedClientState();
     private final StateDigest digest = new StateDigest();
@@ -113,6 +114,16 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     /** Returns the index of the last completely applied entry. */
     public long index() {
         return index;
+    }
+
+    /** Returns the last entry with a command for the state machine, or else that of the loaded snapshot. Thread-safe. */
+    public long lastWriteIndex() {
+        return lastWriteIndex;
+    }
+
+    /** Records that an entry had a command for the state machine. */
+    public void written(long entry) {
+        lastWriteIndex = entry;
     }
 
     /** Returns the term of the last completely applied entry. */
@@ -433,6 +444,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
         stamp = 0;
         unverifiedUntil = 0;
         applied(restored.position().index(), restored.position().term(), restored.stamp());
+        lastWriteIndex = index;
         clients = with;
         if (machines.disk() != null) {
             with.feed().events().useDiskStateDefault();
