@@ -41,7 +41,7 @@ public final class Coordinator implements Machine, LeaseAware, RecreationAware, 
 
     private static final String AFTER_BACKUP = "afterbackup";
 
-    private final TreeFeature tree = new TreeFeature(this::holds, this::requireOpenSession);
+    private final TreeFeature tree = new TreeFeature(this::holds, this::requireOpenSession, this::mayRun);
     private final LockFeature locks = new LockFeature(tree.sessionKeys());
     private final List<CoordinatorFeature> features = List.of(tree, locks);
     private final CommandTable commands;
@@ -75,6 +75,10 @@ public final class Coordinator implements Machine, LeaseAware, RecreationAware, 
 
     private boolean holds(String path, long token) {
         return locks.holds(path, token);
+    }
+
+    private boolean mayRun(Command command) {
+        return locks.acl().mayRun(command);
     }
 
     private void requireOpenSession(UUID id) {
@@ -117,7 +121,7 @@ public final class Coordinator implements Machine, LeaseAware, RecreationAware, 
             return;
         }
         try {
-            if (!locks.acl().routeBlocking(applier, command)) {
+            if (!locks.route(applier, command)) {
                 commands.dispatch(applier, command);
             }
         } catch (CommandException e) {

@@ -166,6 +166,18 @@ public interface Caller {
     }
 
     /**
+     * Whether the client's user could still run a command if that command also reached all keys with a prefix. Unlike
+     * {@link #refusal}, this method records no denial.
+     *
+     * @param command a command of the state machine
+     * @param prefix the prefix, as in {@link CommandSpec#keyPrefixes(java.util.function.Function)}
+     * @return false if the user's rules for that command leave out a key with the prefix
+     */
+    default boolean mayUseAllKeys(Command command, String prefix) {
+        return true;
+    }
+
+    /**
      * Submits a write on the state machine's behalf, to replicate a fact that only this node knows, such as the size of
      * its heap. The node sends the write at once, with all permissions, and discards the reply. The write usually
      * reaches the log before the command that is being routed, but it may also be lost. It is never redirected.

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +63,7 @@ import org.jspecify.annotations.Nullable;
  * @param categories ACL categories, such as {@code @string}, in addition to those implied by the flags
  * @param keySpecs key specifications, for keys that {@code firstKey}, {@code lastKey} and {@code keyStep} can't fully
  *     describe
+ * @param keyPrefixes returns the prefixes of the keys that a command reaches without naming them; null for none
  * @param check checks the arguments without accessing data and throws a {@link CommandException} if they are invalid;
  *     null for none
  */
@@ -77,6 +79,7 @@ public record CommandSpec(
         String group,
         Set<String> categories,
         List<KeySpec> keySpecs,
+        @Nullable Function<Command, List<String>> keyPrefixes,
         @Nullable Consumer<Command> check) {
 
     /** Checks the name and copies the collections. */
@@ -118,7 +121,7 @@ public record CommandSpec(
             int keyStep,
             String summary,
             List<String> arguments) {
-        this(name, arity, flags, firstKey, lastKey, keyStep, summary, arguments, "", Set.of(), List.of(), null);
+        this(name, arity, flags, firstKey, lastKey, keyStep, summary, arguments, "", Set.of(), List.of(), null, null);
     }
 
     /**
@@ -171,7 +174,19 @@ public record CommandSpec(
      */
     public CommandSpec keys(int first, int last, int step) {
         return new CommandSpec(
-                name, arity, flags, first, last, step, summary, arguments, group, categories, List.of(), check);
+                name,
+                arity,
+                flags,
+                first,
+                last,
+                step,
+                summary,
+                arguments,
+                group,
+                categories,
+                List.of(),
+                keyPrefixes,
+                check);
     }
 
     /**
@@ -200,7 +215,44 @@ public record CommandSpec(
         }
         Set<String> all = movable ? with(flags, "movablekeys") : flags;
         return new CommandSpec(
-                name, arity, all, first, last, step, summary, arguments, group, categories, List.of(specs), check);
+                name,
+                arity,
+                all,
+                first,
+                last,
+                step,
+                summary,
+                arguments,
+                group,
+                categories,
+                List.of(specs),
+                keyPrefixes,
+                check);
+    }
+
+    /**
+     * Declares that the command reaches keys that it does not name, as a command does that lists a directory. A user then needs a
+     * key pattern that covers all keys with each prefix, such as {@code ~shop:*} for {@code shop:orders:}.
+     *
+     * @param prefixes returns a command's prefixes, and depends only on the command. It may throw a {@link CommandException} for a
+     *     command that the {@linkplain #check(Consumer) check} refuses too
+     * @return the new description
+     */
+    public CommandSpec keyPrefixes(Function<Command, List<String>> prefixes) {
+        return new CommandSpec(
+                name,
+                arity,
+                flags,
+                firstKey,
+                lastKey,
+                keyStep,
+                summary,
+                arguments,
+                group,
+                categories,
+                keySpecs,
+                prefixes,
+                check);
     }
 
     /**
@@ -212,7 +264,19 @@ public record CommandSpec(
     public CommandSpec flags(String... more) {
         Set<String> all = with(flags, more);
         return new CommandSpec(
-                name, arity, all, firstKey, lastKey, keyStep, summary, arguments, group, categories, keySpecs, check);
+                name,
+                arity,
+                all,
+                firstKey,
+                lastKey,
+                keyStep,
+                summary,
+                arguments,
+                group,
+                categories,
+                keySpecs,
+                keyPrefixes,
+                check);
     }
 
     /**
@@ -253,6 +317,7 @@ public record CommandSpec(
                 group,
                 categories,
                 keySpecs,
+                keyPrefixes,
                 check);
     }
 
@@ -264,7 +329,19 @@ public record CommandSpec(
      */
     public CommandSpec group(String title) {
         return new CommandSpec(
-                name, arity, flags, firstKey, lastKey, keyStep, summary, arguments, title, categories, keySpecs, check);
+                name,
+                arity,
+                flags,
+                firstKey,
+                lastKey,
+                keyStep,
+                summary,
+                arguments,
+                title,
+                categories,
+                keySpecs,
+                keyPrefixes,
+                check);
     }
 
     /**
@@ -276,7 +353,19 @@ public record CommandSpec(
     public CommandSpec categories(String... more) {
         Set<String> all = with(categories, more);
         return new CommandSpec(
-                name, arity, flags, firstKey, lastKey, keyStep, summary, arguments, group, all, keySpecs, check);
+                name,
+                arity,
+                flags,
+                firstKey,
+                lastKey,
+                keyStep,
+                summary,
+                arguments,
+                group,
+                all,
+                keySpecs,
+                keyPrefixes,
+                check);
     }
 
     /**
@@ -299,6 +388,7 @@ public record CommandSpec(
                 group,
                 categories,
                 keySpecs,
+                keyPrefixes,
                 refuse);
     }
 

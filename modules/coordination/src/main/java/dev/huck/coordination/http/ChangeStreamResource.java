@@ -65,6 +65,7 @@ final class ChangeStreamResource {
     }
 
     private Response open(Request request, boolean withChildren, long position) {
+        request.closeUnlessPermitted(TreeChangeBroadcaster.newest(KeysHttpResource.path(request), withChildren));
         TreeChangeSubscriber reader = new TreeChangeSubscriber(
                 namespaces.changes(request), KeysHttpResource.path(request), withChildren, position);
         return Response.events(reader).with(NodeStatusHeaders.headers(request.node()));

@@ -64,6 +64,7 @@ final class LocksHttpResource implements Resource {
             stream.closed();
             return CommandErrorHttpMapper.of(answer);
         }
+        request.closeUnlessPermitted(LockEventStream.acquire(request.below(), session));
         stream.onAcquireAnswer(answer);
         return Response.events(stream)
                 .with(NodeStatusHeaders.headers(request.node()))

@@ -80,6 +80,7 @@ final class LockClaimCommands {
         if (claim == null) {
             throw new CommandException("ENDED this token no longer holds anything: stop what needed it");
         }
+        locks.acl.checkRenewalByToken(claim.session);
         locks.renew(claim.session);
         reply.integer(claim.session.ttl / 1_000_000_000L);
     }
@@ -89,8 +90,12 @@ final class LockClaimCommands {
         reply.value(primitive == null ? null : formatter.primitive(primitive));
     }
 
+    static String prefix(Command command) {
+        return command.count() == 1 ? "/" : LockArguments.text(command, 1, "a prefix");
+    }
+
     void list(Command command, Reply reply, SynchronizationPrimitiveKind... kinds) {
-        String prefix = command.count() == 1 ? "/" : LockArguments.text(command, 1, "a prefix");
+        String prefix = prefix(command);
         String after = "";
         int count = Integer.MAX_VALUE;
         for (int at = 2; at < command.count(); at += 2) {

@@ -12,6 +12,7 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -58,10 +59,9 @@ final class LockCommandTable {
                 .apply(spec)
                 .help("Shows a session.", "id"));
         table.read(
-                "session|list",
-                arity(1),
-                (context, command, reply) -> sessions.list(reply),
-                spec -> spec.help("Shows all sessions."));
+                "session|list", arity(1), (context, command, reply) -> sessions.list(reply), spec -> spec.keyPrefixes(
+                                command -> List.of("/"))
+                        .help("Shows all sessions."));
 
         table.write(
                 LockFeature.HOLD_GRANTS, arity(1), withExpiry(this::holdGrants), spec -> spec.flags("admin", "audit")
@@ -206,6 +206,7 @@ final class LockCommandTable {
                 arity(1, 6),
                 (context, command, reply) -> claims.list(command, reply, kinds),
                 spec -> spec.keys(2, 2, 1)
+                        .keyPrefixes(command -> List.of(LockClaimCommands.prefix(command)))
                         .help(
                                 "Returns all that are in use, or those whose path has this prefix.",
                                 "[prefix [COUNT n] [AFTER path]]"));

@@ -3,6 +3,7 @@ package dev.huck.coordination.lock;
 import dev.huck.coordination.feature.CommandVersions;
 import dev.huck.coordination.feature.CoordinatorFeature;
 import dev.huck.coordination.feature.SessionKeys;
+import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
@@ -31,6 +32,7 @@ public final class LockFeature implements CoordinatorFeature {
     final LockWakeupTopics topics = new LockWakeupTopics();
     final LockState locks;
     private final ImplicitLockSessionAssigner implicitSessions;
+    private final SessionPermissions permissions;
 
     /**
      * Creates the feature with random ids for implicit sessions.
@@ -48,15 +50,16 @@ public final class LockFeature implements CoordinatorFeature {
      */
     LockFeature(SessionKeys keys, Supplier<UUID> ids) {
         this.locks = new LockState(topics, keys);
+        this.permissions = new SessionPermissions(locks);
         this.implicitSessions = new ImplicitLockSessionAssigner(ids);
     }
 
     /**
-     * Returns the check of users' rights to sessions, which covers the commands of all features.
+     * Returns the check of the rights that depend on the data, which covers the commands of all features.
      *
      * @return the check
      */
-    public SessionAcl acl() {
+    public WriteAcl acl() {
         return locks.acl;
     }
 
@@ -75,8 +78,19 @@ public final class LockFeature implements CoordinatorFeature {
         if (command.name().equals(HOLD_GRANTS)) {
             CommandVersions.require(caller, CommandVersions.GRANT_HOLD);
         }
-        LockPermissions.check(caller, command, locks.sessions, locks.keys);
+        permissions.checkClose(caller, command);
         return implicitSessions.complete(caller, command);
+    }
+
+    /**
+     * Routes the commands whose route depends on their user.
+     *
+     * @param applier receives the route
+     * @param command a command of any feature
+     * @return false if the command table is to route the command
+     */
+    public boolean route(Applier applier, Command command) {
+        return locks.acl.routeBlocking(applier, command) || permissions.routeGet(applier, command);
     }
 
     @Override

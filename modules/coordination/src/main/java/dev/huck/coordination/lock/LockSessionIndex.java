@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class LockSessionIndex {
     static final int MAX_SESSIONS = 100_000;
 
-    /** Concurrent, because {@link LockPermissions} finds sessions on the threads of connections. */
+    /** Concurrent, because {@link SessionPermissions} finds sessions on the threads of connections. */
     private final ConcurrentSkipListMap<UUID, LockSession> byId = new ConcurrentSkipListMap<>();
 
     private final TreeSet<LockSession> byDeadline = new TreeSet<>(LockSession.BY_DEADLINE);

@@ -42,7 +42,7 @@ final class LockState {
     private final TreeSet<LockClaim> claimsWithTimeout = new TreeSet<>(LockClaim.BY_WAIT_DEADLINE);
     private final LockChangeListener listener;
     final SessionKeys keys;
-    final SessionAcl acl;
+    final WriteAcl acl;
 
     /** The sessions that the running command or tick has ended, and whose keys it has yet to delete. */
     private final List<UUID> endedWithKeys = new ArrayList<>();
@@ -51,7 +51,7 @@ final class LockState {
     private int claims;
 
     LockState(LockChangeListener listener, SessionKeys keys) {
-        this.acl = new SessionAcl(keys);
+        this.acl = new WriteAcl(keys);
         this.listener = listener;
         this.keys = keys;
     }

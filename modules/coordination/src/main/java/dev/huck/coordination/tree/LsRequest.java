@@ -41,6 +41,11 @@ final class LsRequest {
         return request;
     }
 
+    /** Returns the prefix of the listed paths. */
+    static List<String> keyPrefixes(Command command) {
+        return List.of(of(command).path.prefixOfDescendants());
+    }
+
     /** Returns the listed paths with their versions, each parent before its children. */
     Map<String, Long> of(TreeNode root, ReadContext context) {
         TreeNode top = root.find(path);

@@ -5,6 +5,7 @@ import dev.huck.coordination.tree.state.TreePath;
 import dev.huck.coordination.tree.state.TreeStore;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +50,8 @@ final class TreeChangeFilter {
     private void read(Command command, Set<String> words) {
         for (int at = 1; at < command.count(); at++) {
             String word = command.string(at).toLowerCase(Locale.ROOT);
-            if (!words.contains(word)) {
+            // The engine checks the right to only the first PATH.
+            if (!words.contains(word) || (word.equals("path") && path != null)) {
                 throw new CommandException("ERR unexpected '" + command.string(at) + "'");
             }
             switch (word) {
@@ -95,8 +97,9 @@ final class TreeChangeFilter {
         return wantsProgress;
     }
 
-    boolean isAll() {
-        return path == null;
+    /** Returns the prefix of the selected paths other than the named one, if there are any. */
+    List<String> keyPrefixes() {
+        return path == null ? List.of("/") : isSubtree ? List.of(path.prefixOfDescendants()) : List.of();
     }
 
     /** Builds the {@code CHANGES} command that applies this filter to the changes after the given one. */

@@ -22,7 +22,7 @@ import java.util.Map;
  * streams changes.
  */
 final class TreeChangesCommand {
-    static final String NAME = "changes";
+
     /** A reply ends with the change that makes it exceed this size. */
     private static final long MAX_REPLY_BYTES = 1 << 20;
 
@@ -34,8 +34,9 @@ final class TreeChangesCommand {
     }
 
     void declare(CommandTable.Builder table) {
-        table.read(NAME, arity(1, 6), this::run, spec -> spec.keys(
+        table.read("changes", arity(1, 6), this::run, spec -> spec.keys(
                         KeySpec.after("PATH", 2, 0, 0).access("RO", "access"))
+                .keyPrefixes(command -> TreeChangeFilter.ofChanges(command).keyPrefixes())
                 .check(TreeChangeFilter::ofChanges)
                 .help(
                         "Returns the changes after this number. If there are more, continue after 'until'.",
@@ -49,6 +50,8 @@ final class TreeChangesCommand {
                 (caller, command, connection) ->
                         FollowChangesHandler.of(caller, command, connection, leaderLossMonitor),
                 spec -> spec.keys(1, 1, 1)
+                        .keyPrefixes(
+                                command -> TreeChangeFilter.ofFollow(command).keyPrefixes())
                         .check(TreeChangeFilter::ofFollow)
                         .help(
                                 "Sends each change of a node as it happens, or only the next one (ONCE).",

@@ -21,11 +21,11 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The feature that provides the tree of values and its commands. */
 public final class TreeFeature implements CoordinatorFeature {
-    private static final Command READ_ROOT = Command.of("key", "get", "/");
 
     private final TreeStore tree = new TreeStore();
     private final List<TreeWriteOperation> operations;
@@ -36,8 +36,9 @@ public final class TreeFeature implements CoordinatorFeature {
      *
      * @param holds tests whether a token holds the lock at a path, for the lock guards of {@code CAS}
      * @param requireOpenSession throws a {@link CommandException} unless keys can belong to the session with this id
+     * @param mayRun tests whether the user of the running write may run a command
      */
-    public TreeFeature(BiPredicate<String, Long> holds, Consumer<UUID> requireOpenSession) {
+    public TreeFeature(BiPredicate<String, Long> holds, Consumer<UUID> requireOpenSession, Predicate<Command> mayRun) {
         operations = Stream.of(
                         TreeNodeCommands.operations(),
                         TreeBlobCommands.operations(),
@@ -46,6 +47,7 @@ public final class TreeFeature implements CoordinatorFeature {
                         TreeKeyCommands.operations())
                 .flatMap(List::stream)
                 .map(operation -> operation.requiringOpenSession(requireOpenSession))
+                .map(operation -> DeletionRights.requiredBy(operation, mayRun))
                 .toList();
         cas = new CasCommand(tree, operations, holds);
     }
@@ -80,39 +82,31 @@ public final class TreeFeature implements CoordinatorFeature {
 
     /**
      * Refuses a command if the client lacks permission for a command nested in it, because the engine checks only the
-     * paths that are a command's declared keys. Listing or watching the whole tree requires permission to read the
-     * root.
+     * paths that a command declares.
      */
     @Override
     public Command complete(Caller caller, Command command) {
-        Consumer<Command> require = part -> {
-            String refusal = caller.refusal(part);
-            if (refusal != null) {
-                throw new CommandException(refusal);
-            }
-        };
-        switch (command.name()) {
-            case CasCommand.NAME -> cas.forEachNestedCommand(command, require);
-            case TreeChangesCommand.NAME -> {
-                if (TreeChangeFilter.ofChanges(command).isAll()) {
-                    require.accept(READ_ROOT);
+        if (command.name().equals(CasCommand.NAME)) {
+            cas.forEachNestedCommand(command, part -> {
+                String refusal = caller.refusal(part);
+                if (refusal != null) {
+                    throw new CommandException(refusal);
                 }
-            }
-            case TreeNodeCommands.LIST -> {
-                if (command.count() % 2 == 0) {
-                    require.accept(READ_ROOT);
-                }
-            }
-            default -> {}
-        }
-        if (caller.version() < CommandVersions.SESSION_KEYS) {
-            if (command.name().equals(CasCommand.NAME)) {
-                cas.forEachNestedCommand(command, part -> requireVersion(caller, part));
-            } else {
-                requireVersion(caller, command);
-            }
+                checkForVersion(caller, part);
+            });
+        } else {
+            checkForVersion(caller, command);
         }
         return command;
+    }
+
+    private void checkForVersion(Caller caller, Command command) {
+        if (caller.version() < CommandVersions.SESSION_KEYS) {
+            requireVersion(caller, command);
+        }
+        if (caller.version() < CommandVersions.STRICT_RIGHTS) {
+            DeletionRights.checkWhileRouting(caller, command, tree.state().root());
+        }
     }
 
     private void requireVersion(Caller caller, Command command) {

@@ -35,6 +35,8 @@ final class TreeKeyCommands {
     void declare(CommandTable.Builder table) {
         table.container("key", "Values by path, with what is known about them.");
         table.read("key|get", arity(2, 7), this::get, spec -> spec.keys(2, 2, 1)
+                .keyPrefixes(command ->
+                        command.count() > 2 ? List.of(TreePath.of(command, 1).prefixOfDescendants()) : List.of())
                 .check(TreeKeyCommands::checkGet)
                 .help(
                         "Returns a node, or null if there is none.",

@@ -18,7 +18,6 @@ import java.util.Locale;
 
 /** The commands {@code LS}, {@code CREATE} and {@code DELETE}, which work on tree nodes of any kind. */
 final class TreeNodeCommands {
-    static final String LIST = "ls";
 
     private final TreeStore tree;
 
@@ -27,7 +26,8 @@ final class TreeNodeCommands {
     }
 
     void declare(CommandTable.Builder table) {
-        table.read(LIST, arity(0, 5), this::list, spec -> spec.keys(1, 1, 1)
+        table.read("ls", arity(0, 5), this::list, spec -> spec.keys(1, 1, 1)
+                .keyPrefixes(LsRequest::keyPrefixes)
                 .check(LsRequest::of)
                 .help(
                         "Lists all paths, or those below one, with their versions.",

@@ -315,7 +315,7 @@ class SessionKeysTest {
                 "cas then key refresh /k ttl 5"
             })
     void newWriteIsNotProposedUntilTheClusterIsKnownToSupportIt(String line) {
-        TreeFeature tree = new TreeFeature((path, token) -> true, id -> {});
+        TreeFeature tree = new TreeFeature((path, token) -> true, id -> {}, command -> true);
         for (int version : new int[] {0, 1}) {
             String error = assertThrows(CommandException.class, () -> tree.complete(caller(version), command(line)))
                     .getMessage();

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.coordination.Coordinator;
 import dev.huck.coordination.CoordinatorShell;
+import dev.huck.coordination.feature.CommandVersions;
+import dev.huck.harness.Await;
 import dev.huck.harness.RespTestClient;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;
@@ -25,17 +27,28 @@ class PathPermissionsTest {
     private static final String OTHER_SESSION = "00000000-0000-0000-0000-000000000002";
     private static final String SESSION_WITH_OTHER_KEY = "00000000-0000-0000-0000-000000000003";
 
+    private static final String SESSION_WITH_OWN_PATHS = "00000000-0000-0000-0000-000000000005";
+
     @RegisterExtension
     static final TestCluster NODE = TestCluster.of(1, Coordinator::new);
 
     @BeforeAll
-    static void addUser() {
+    static void addUser() throws Exception {
+        Await.until(
+                "the newest commands",
+                () -> NODE.node(0).status().configuration().machine() == CommandVersions.SUPPORTED.newest());
         assertEquals(
                 "OK",
                 CoordinatorShell.text(
                         NODE.send("ACL", "SETUSER", "app", "on", ">secret", "~/app", "~/app/*", "+@all")));
         NODE.send("KEY", "PUT", "/app/colour", "red");
         NODE.send("KEY", "PUT", "/other", "1");
+        try (RespTestClient app = connect("app")) {
+            app.result("SESSION", "OPEN", "TTL", 3600, "ID", OWN_SESSION).orThrow();
+        }
+        NODE.send("SESSION", "OPEN", "TTL", 3600, "ID", SESSION_WITH_OWN_PATHS).orThrow();
+        NODE.send("KEY", "PUT", "/app/theirs", "1", "SESSION", SESSION_WITH_OWN_PATHS)
+                .orThrow();
         for (String session : List.of(OWN_SESSION, OTHER_SESSION)) {
             NODE.send("SESSION", "OPEN", "TTL", 3600, "ID", session).orThrow();
             NODE.send("LOCK", "ACQUIRE", "/app/shared", "SHARED", "SESSION", session)
@@ -81,6 +94,11 @@ class PathPermissionsTest {
         "CAS THEN BLOB PUT /app/more 1 SESSION " + OTHER_SESSION + ", NOPERM",
         "AS-USER default SESSION CLOSE " + OTHER_SESSION + ", NOPERM",
         "LOCK LIST /other COUNT 1, NOPERM",
+        "CHANGES 0 PATH /app PATH /other, ERR",
+        "SESSION GET " + SESSION_WITH_OWN_PATHS + ", NOPERM",
+        "SESSION RENEW " + SESSION_WITH_OWN_PATHS + ", NOPERM",
+        "SESSION CLOSE " + SESSION_WITH_OWN_PATHS + ", NOPERM",
+        "BLOB PUT /app/more 1 SESSION " + SESSION_WITH_OWN_PATHS + ", NOPERM",
         "BLOB PUT /other 1 SESSION " + OWN_SESSION + ", NOPERM",
         "KEY REFRESH /other TTL 5, NOPERM",
         "CAS THEN KEY REFRESH /other TTL 5, NOPERM",
@@ -136,6 +154,19 @@ class PathPermissionsTest {
                     new Object[] {"AUTH", "app", "secret"},
                     new Object[] {"SESSION", "CLOSE", id}));
             assertTrue(String.valueOf(replies.get(3)).contains("NOPERM"), replies::toString);
+        }
+    }
+
+    @Test
+    void sessionIsRenewedByTokenOnlyForItsOwner() throws IOException {
+        long theirs =
+                NODE.send("LOCK", "ACQUIRE", "/app/their-job", "TTL", 3600).asLong();
+        try (RespTestClient app = connect("app")) {
+            long own =
+                    app.result("LOCK", "ACQUIRE", "/app/own-job", "TTL", 3600).asLong();
+            assertEquals(3600, app.result("LOCK", "RENEW", "/app/own-job", own).asLong());
+            assertTrue(CoordinatorShell.text(app.result("LOCK", "RENEW", "/app/their-job", theirs))
+                    .startsWith("NOPERM"));
         }
     }
 

@@ -3,6 +3,7 @@ package dev.huck.service.http;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Node;
+import dev.huck.raft.api.internal.PermissionHolder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -81,6 +82,16 @@ public interface Request {
      * @return the client of this connection, which is closed with the connection
      */
     Client client();
+
+    /**
+     * Closes the connection as soon as the request's user may not run a command. Call it for a streaming response whose events do not
+     * come from {@link #client}.
+     *
+     * @param command a command that reveals what the stream reveals, or does what the stream does
+     */
+    default void closeUnlessPermitted(Command command) {
+        PermissionHolder.holding(command, client());
+    }
 
     /**
      * Runs a command that only the leader executes and that followers do not forward, such as a membership change. If

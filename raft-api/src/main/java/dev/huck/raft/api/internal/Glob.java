@@ -84,6 +84,36 @@ public final class Glob {
         return skipStars(at) == pattern.length;
     }
 
+    /**
+     * Whether every text that begins with a prefix matches.
+     *
+     * @param prefix the prefix
+     * @return true if the pattern matches the prefix, and ends with a star
+     */
+    public boolean matchesAllWithPrefix(byte[] prefix) {
+        return endsWithStar() && (skipStars(0) == pattern.length || matches(prefix));
+    }
+
+    /** A star that is escaped, or is inside a class, stands only for itself. */
+    private boolean endsWithStar() {
+        boolean isInClass = false;
+        boolean isStar = false;
+        for (int at = 0; at < pattern.length; at++) {
+            isStar = !isInClass && pattern[at] == '*';
+            if (pattern[at] == '\\') {
+                at++;
+            } else if (!isInClass) {
+                isInClass = pattern[at] == '[';
+                at += isInClass && at + 1 < pattern.length && pattern[at + 1] == '^' ? 1 : 0;
+            } else if (pattern[at] == ']') {
+                isInClass = false;
+            } else if (at + 2 < pattern.length && pattern[at + 1] == '-') {
+                at += 2;
+            }
+        }
+        return isStar;
+    }
+
     private int skipStars(int from) {
         int at = from;
         while (at < pattern.length && pattern[at] == '*') {

@@ -180,6 +180,17 @@ class GlobTest {
         return text.toString();
     }
 
+    @Test
+    void patternCoversAPrefixOnlyIfNoContinuationEscapesIt() {
+        for (String pattern : new String[] {"*", "/*", "/a/*", "/?/*", "/[a-c]/*", "*a*", "/\\a/**"}) {
+            assertTrue(new Glob(bytes(pattern)).matchesAllWithPrefix(bytes("/a/")), pattern);
+        }
+        for (String pattern : new String[] {"", "/a/", "/a/?*", "/a/*/*", "/a/[^s]*", "/b/*", "*/", "*[^b*"}) {
+            assertFalse(new Glob(bytes(pattern)).matchesAllWithPrefix(bytes("/a/")), pattern);
+        }
+        assertFalse(new Glob(bytes("a\\*")).matchesAllWithPrefix(bytes("a*")));
+    }
+
     private static String prefix(String pattern) {
         return new String(new Glob(bytes(pattern)).prefix(), ISO_8859_1);
     }

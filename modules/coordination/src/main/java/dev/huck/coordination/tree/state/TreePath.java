@@ -47,6 +47,11 @@ public record TreePath(String text, List<String> names) {
         return isRoot() || (path.length() > length && path.charAt(length) == '/' && path.startsWith(text));
     }
 
+    /** Returns the text with which all paths below this one begin. */
+    public String prefixOfDescendants() {
+        return child(text, "");
+    }
+
     /** Returns the path of the ancestor at the given depth. */
     public TreePath prefix(int depth) {
         return depth == 0

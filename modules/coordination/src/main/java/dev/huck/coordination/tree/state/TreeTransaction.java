@@ -22,7 +22,7 @@ public final class TreeTransaction {
      * The maximum number of nodes that one command deletes: other clients wait meanwhile, and each node produces a
      * change event.
      */
-    static final int MAX_DELETED_NODES = 10_000;
+    public static final int MAX_DELETED_NODES = 10_000;
 
     private final ReadContext context;
     private final List<TreeChangeEvent> events = new ArrayList<>();

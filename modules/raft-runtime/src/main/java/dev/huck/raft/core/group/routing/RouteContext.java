@@ -1,7 +1,9 @@
 package dev.huck.raft.core.group.routing;
 
 import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.internal.PermissionHolder;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
 import dev.huck.raft.api.spi.ClientConnection;
@@ -44,14 +46,16 @@ public record RouteContext(ClientOutput output, GroupLocator locator, ClientDesc
     Consumer<ClientConnection> takeover(String group, @Nullable Machine prototype, RoutedCommand request) {
         RecordingApplier routing =
                 new RecordingApplier(home.using(request.settings()).caller().in(group));
+        Command command = Objects.requireNonNull(request.command());
         if (prototype != null) {
-            prototype.command(routing, Objects.requireNonNull(request.command()));
+            prototype.command(routing, command);
         }
         Function<ByteConnection, ByteHandler> opener = routing.opener();
         Supplier<Client> clients = home.caller().clientsOfCurrentUser();
+        Supplier<Client> client = () -> PermissionHolder.holding(command, LocalClient.select(clients.get(), group));
         return connection -> {
             connection.flush();
-            if (opener == null || !connection.takeOver(opener, () -> LocalClient.select(clients.get(), group))) {
+            if (opener == null || !connection.takeOver(opener, client)) {
                 connection.replies().error("ERR this node can't hand the connection over to the command");
                 connection.flush();
                 connection.close();

@@ -17,6 +17,9 @@ public record AclDenial(Reason reason, String object, int argumentIndex) {
         COMMAND("run the '%s' command", "run the '%s' command"),
         GROUP("access the '%s' group", "access the '%s' group"),
         KEY("access one of the keys used as arguments", "access the '%s' key"),
+        KEY_PREFIX(
+                "access all keys that begin with '%s', which needs a pattern such as ~%s*",
+                "access all keys that begin with '%s'"),
         CHANNEL("access one of the channels used as arguments", "access the '%s' channel"),
         /** A wrong password or an unknown user. */
         AUTH("log in", "log in");
@@ -31,7 +34,7 @@ public record AclDenial(Reason reason, String object, int argumentIndex) {
 
         /** Returns the name of this reason in {@code ACL LOG}. */
         public String logName() {
-            return name().toLowerCase(java.util.Locale.ROOT);
+            return (this == KEY_PREFIX ? KEY : this).name().toLowerCase(java.util.Locale.ROOT);
         }
     }
 

@@ -49,6 +49,11 @@ record AclKeyPattern(String text, boolean reads, boolean writes, Glob glob) {
         return (reads || !read) && (writes || !write) && glob.matches(key);
     }
 
+    /** Whether this pattern allows reading every key with a prefix, and also writing those keys if that is asked for. */
+    boolean allowsPrefix(byte[] prefix, boolean write) {
+        return reads && (writes || !write) && glob.matchesAllWithPrefix(prefix);
+    }
+
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof AclKeyPattern pattern && toString().equals(pattern.toString());

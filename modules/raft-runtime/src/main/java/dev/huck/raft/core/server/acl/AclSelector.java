@@ -1,14 +1,18 @@
 package dev.huck.raft.core.server.acl;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.internal.Glob;
 import dev.huck.raft.api.internal.RedisCommandNames;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -178,7 +182,35 @@ record AclSelector(
                 }
             }
         }
+        return checkPrefixes(spec, command);
+    }
+
+    private @Nullable AclDenial checkPrefixes(CommandSpec spec, Command command) {
+        Function<Command, List<String>> declared = spec.keyPrefixes();
+        if (declared == null) {
+            return null;
+        }
+        List<String> prefixes;
+        try {
+            prefixes = declared.apply(command);
+        } catch (CommandException invalid) {
+            return null; // The command's own check refuses it, and says why.
+        }
+        boolean writes = !spec.flags().contains("readonly");
+        for (String prefix : prefixes) {
+            byte[] bytes = prefix.getBytes(StandardCharsets.UTF_8);
+            if (keys.stream().noneMatch(pattern -> pattern.allowsPrefix(bytes, writes))) {
+                return new AclDenial(AclDenial.Reason.KEY_PREFIX, Latin1Strings.printable(Latin1Strings.of(bytes)), -1);
+            }
+        }
         return null;
+    }
+
+    /** Returns the patterns of the keys that may be read. */
+    Stream<String> readablePatterns() {
+        return allKeys
+                ? Stream.of("*")
+                : keys.stream().filter(AclKeyPattern::reads).map(AclKeyPattern::text);
     }
 
     boolean allowsReadingAllKeys() {

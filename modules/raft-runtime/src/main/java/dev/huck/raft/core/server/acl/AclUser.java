@@ -4,6 +4,8 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +82,11 @@ public record AclUser(
 
     boolean mayReadKey(String group, byte[] key) {
         return selectorsOf(group).anyMatch(selector -> selector.allowsReading(key));
+    }
+
+    /** Returns the patterns of the keys that the user may read in a group. */
+    Set<String> readablePatterns(String group) {
+        return selectorsOf(group).flatMap(AclSelector::readablePatterns).collect(Collectors.toSet());
     }
 
     /** Whether any of the user's selectors is limited to groups. */

@@ -4,6 +4,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Groups;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -271,5 +272,11 @@ public final class ConnectionPrincipal {
     public boolean mayReadKey(byte[] key) {
         AclUser present = authenticator.user(name());
         return login.usedStartupPassword() || (present != null && present.mayReadKey(group, key));
+    }
+
+    /** Returns the patterns of the keys that the user may currently read. */
+    public Set<String> readablePatterns() {
+        AclUser present = authenticator.user(name());
+        return login.usedStartupPassword() ? Set.of("*") : present == null ? Set.of() : present.readablePatterns(group);
     }
 }

@@ -7,6 +7,7 @@ import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.connection.GroupChannel;
 import dev.huck.raft.core.server.feed.ReplicatedFeed;
 import java.nio.charset.StandardCharsets;
@@ -100,7 +101,7 @@ final class FeedCommands {
 
     private static void read(GroupChannel client, Command command, long after, long count, long timeoutNanos) {
         LongSupplier clock = client.context().clock();
-        client.answerLater(
+        client.answerWhilePermitted(
                 () -> {
                     long since = clock.getAsLong();
                     return client.runner()
@@ -110,7 +111,8 @@ final class FeedCommands {
                                     count,
                                     () -> WaitCommand.isExpired(client, clock.getAsLong() - since, timeoutNanos));
                 },
-                command);
+                command,
+                ConnectionPrincipal::mayReadAllKeys);
     }
 
     private static void query(GroupChannel client, Command command, Function<ReplicatedFeed, Object> query) {

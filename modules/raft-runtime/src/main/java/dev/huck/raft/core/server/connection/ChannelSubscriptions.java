@@ -14,6 +14,7 @@ import dev.huck.raft.core.server.pubsub.PubSubService;
 import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.QueuedLocalCommand;
 import dev.huck.raft.core.server.queue.ReplyQueue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -41,6 +42,9 @@ final class ChannelSubscriptions {
 
     /** The newest subscription change that waits for the cluster to count it. State machine thread only. */
     private @Nullable QueuedClientCommand lastChangeAwaitingCount;
+
+    /** While keys are tracked, the patterns of those that the user may read; otherwise null. State machine thread only. */
+    private @Nullable Set<String> cacheablePatterns;
 
     private boolean listens;
     private boolean isTracking;
@@ -80,14 +84,39 @@ final class ChannelSubscriptions {
         return known == null ? ClientSubscriptions.Counts.NONE : known.counts();
     }
 
-    /** Whether a user may keep the subscriptions. State machine thread only. */
-    boolean arePermittedFor(ConnectionPrincipal user) {
+    /**
+     * Whether a user may keep the subscriptions and the tracking. State machine thread only.
+     *
+     * @param mayRun whether the user may run a command, whatever its arguments
+     */
+    boolean arePermittedFor(ConnectionPrincipal user, Predicate<Command> mayRun) {
         ClientSubscriptions known = subscriptions;
-        return known == null || known.isPermittedFor(user);
+        ClientSubscriptions.Counts counts = counts();
+        return (known == null || known.isPermittedFor(user))
+                && (counts.channels() == 0 || mayRun.test(Command.of("subscribe")))
+                && (counts.patterns() == 0 || mayRun.test(Command.of("psubscribe")))
+                && (counts.shardChannels() == 0 || mayRun.test(Command.of("ssubscribe")))
+                && (!counts.monitors() || mayRun.test(Command.of("monitor")))
+                && mayKeepCache(user, mayRun);
     }
 
-    /** Turns tracking on, or off for null, and replies. */
-    void track(@Nullable TrackingOptions options, Predicate<byte[]> mayRead) {
+    /** A client that may read fewer keys gets no more invalidations for the others, so it must drop its cache. */
+    private boolean mayKeepCache(ConnectionPrincipal user, Predicate<Command> mayRun) {
+        Set<String> before = cacheablePatterns;
+        if (before == null) {
+            return true;
+        }
+        Set<String> present = user.readablePatterns();
+        cacheablePatterns = present;
+        return (present.contains("*") || present.containsAll(before)) && mayRun.test(Command.of("client", "tracking"));
+    }
+
+    /**
+     * Turns tracking on, or off for null, and replies.
+     *
+     * @param principal returns the client's user; null for a client with all permissions
+     */
+    void track(@Nullable TrackingOptions options, Supplier<@Nullable ConnectionPrincipal> principal) {
         if (options == null) {
             stopTracking();
             pipeline.reply(ReplySink::ok);
@@ -95,7 +124,12 @@ final class ChannelSubscriptions {
         }
         isTracking = true;
         pipeline.enqueueBarrier(new QueuedLocalCommand(replies, sink -> {
-            runner.startTracking(replies, options, mayRead);
+            ConnectionPrincipal first = principal.get();
+            cacheablePatterns = first == null ? null : first.readablePatterns();
+            runner.startTracking(replies, options, key -> {
+                ConnectionPrincipal user = principal.get();
+                return user == null || user.mayReadKey(key);
+            });
             sink.ok();
         }));
     }
@@ -103,9 +137,14 @@ final class ChannelSubscriptions {
     private void stopTracking() {
         if (isTracking) {
             isTracking = false;
-            pipeline.enqueueMandatory(
-                    new QueuedLocalCommand(replies, sink -> runner.keyTracker().stop(replies)));
+            pipeline.enqueueMandatory(new QueuedLocalCommand(replies, sink -> endTracking()));
         }
+    }
+
+    /** State machine thread only. */
+    private void endTracking() {
+        cacheablePatterns = null;
+        runner.keyTracker().stop(replies);
     }
 
     /** Ends the tracking and all subscriptions, without a reply. */
@@ -122,17 +161,19 @@ final class ChannelSubscriptions {
         }
     }
 
-    /** See {@link GroupChannel#changeSubscriptions}. */
-    void change(Consumer<ClientSubscriptions> task, Command command) {
+    /** See {@link GroupChannel#changeSubscriptions}. Returns the queued operation; null if the command was refused. */
+    @Nullable
+    QueuedClientCommand change(Consumer<ClientSubscriptions> task, Command command) {
         listens = true;
         pendingChanges.incrementAndGet();
         SubscriptionChange change = new SubscriptionChange(task);
         if (pipeline.enqueuePrepared(change.operation, command)) {
             pipeline.flush();
             runner.execute(change::runIfPreviousAwaitsCount);
-        } else {
-            pendingChanges.decrementAndGet();
+            return change.operation;
         }
+        pendingChanges.decrementAndGet();
+        return null;
     }
 
     /** A queued command that changes the connection's subscriptions. Its methods run on the state machine thread. */
@@ -219,7 +260,7 @@ final class ChannelSubscriptions {
 
     /** Ends all subscriptions of this connection, and its tracking. State machine thread only. */
     void unsubscribe() {
-        runner.keyTracker().stop(replies);
+        endTracking();
         if (subscriptions != null) {
             subscriptions.unsubscribeAll();
         }

@@ -8,6 +8,7 @@ import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.internal.PermissionHolder;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.PeerQuerySession;
 import dev.huck.raft.api.spi.ReplySink;
@@ -413,6 +414,20 @@ public final class ClientSession
         ConnectionPrincipal user = principal;
         if (user != null && (user.hasLostGroup(selectedGroup) || !home.isPermittedFor(user))) {
             home.replies().abort();
+        }
+    }
+
+    /** See {@link PermissionHolder}. Thread-safe. */
+    void disconnectUnlessPermitted(Command command) {
+        ConnectionPrincipal present = principal;
+        if (present != null) {
+            ConnectionPrincipal user = present.with(present.login(), selectedGroup);
+            Machine machine = channels.machine();
+            CommandLookup lookup = context.commands().lookUp(command);
+            CommandSpec spec = lookup.isFound() || machine == null
+                    ? lookup.spec()
+                    : machine.commands().spec(command);
+            home.standingRequests().addStream(() -> user.mayRun(spec, command));
         }
     }
 

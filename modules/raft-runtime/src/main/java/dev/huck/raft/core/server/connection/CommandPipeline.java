@@ -132,15 +132,17 @@ final class CommandPipeline {
 
     /**
      * Adds an operation that needs the replicator. An operation that would fail anyway is rejected early, before it
-     * takes memory.
+     * takes memory. Returns whether the operation was added.
      */
-    void enqueueForReplicator(QueuedClientCommand operation, Command command) {
+    boolean enqueueForReplicator(QueuedClientCommand operation, Command command) {
         String refusal = operation.isWrite() ? runner.refusalOf(command) : runner.outOfServiceError();
         if (refusal != null) {
             error(refusal);
         } else if (enqueue(operation, command)) {
             forReplicator.add(operation);
+            return true;
         }
+        return false;
     }
 
     /** Adds an operation to the batch, or queues a BUSY reply if the budget has no memory for the command. */

@@ -3,6 +3,7 @@ package dev.huck.raft.core.server.connection;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
@@ -203,6 +204,17 @@ public final class ConnectionCallerIdentity implements Caller {
         wasInspected = true;
         ConnectionPrincipal user = principal;
         return user == null || user.mayUseAllKeys();
+    }
+
+    @Override
+    public boolean mayUseAllKeys(Command command, String prefix) {
+        wasInspected = true;
+        ConnectionPrincipal user = principal;
+        if (user == null || user.hasAllPermissions()) {
+            return true;
+        }
+        CommandSpec spec = context.machine().commands().spec(command);
+        return user.mayRun(spec == null ? null : spec.keyPrefixes(same -> List.of(prefix)), command);
     }
 
     public boolean mayReadAllKeys() {

@@ -52,6 +52,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
     private final ConnectionCallerIdentity caller;
     private final CommandPipeline pipeline;
     private final ChannelSubscriptions subscriptions;
+    private final StandingRequests standing;
     private final MachineCommandQueuer queuer;
     private final ClientCallObserver calls;
     private final boolean isExternal;
@@ -83,6 +84,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
                 context.pubSub(), context.budget(), runner, replies, pipeline, this::clusterNode);
         this.caller = new ConnectionCallerIdentity(
                 connection, replies, runner, context, context.group().name(), principal);
+        this.standing = new StandingRequests(replies);
         this.queuer = new MachineCommandQueuer(context, runner, replies, pipeline, caller, subscriptions);
         this.calls = new ClientCallObserver(
                 context.counters(), context.current(), context.pubSub(), context.wallClock(), connection);
@@ -186,9 +188,32 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
             }
             if (lookup.isFound() ? !submitToNode(command, lookup, options) : !submitAsGroupCommand(resolved)) {
                 queuer.route(command, whole, options);
+                requireUntilAnswered(queuer.takeWaiting(), command);
             }
         }
         pipeline.countAs(null);
+    }
+
+    /** Makes a command that may wait for long end when its user loses the right to it. */
+    private void requireUntilAnswered(@Nullable QueuedClientCommand operation, Command command) {
+        if (operation != null) {
+            requireUntilAnswered(operation, command, user -> true);
+        }
+    }
+
+    private void requireUntilAnswered(
+            QueuedClientCommand operation, Command command, Predicate<ConnectionPrincipal> alsoNeeded) {
+        ConnectionPrincipal user = caller.principal();
+        if (user != null) {
+            standing.addCommand(
+                    operation,
+                    () -> resolver.resolve(command, user, any -> false).refusal() == null && alsoNeeded.test(user));
+        }
+    }
+
+    /** Thread-safe. */
+    StandingRequests standingRequests() {
+        return standing;
     }
 
     /** Tells the state machine that the node answers a command of a client in a database. */
@@ -305,6 +330,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
         }
         pipeline.countAs(isExternal ? calls.counterOfCarried(carried) : null);
         queuer.routeInSession(carried, command);
+        requireUntilAnswered(queuer.takeWaiting(), carried);
     }
 
     /** Whether a {@code RAFT GROUP} command changes neither a group nor the connection's choice of a group. */
@@ -378,6 +404,21 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
         pipeline.enqueue(QueuedLocalCommand.deferred(replies, starter), command);
     }
 
+    /**
+     * Like {@link #answerLater}, for work that waits for data. The client is disconnected if its user loses the right to the command.
+     *
+     * @param alsoNeeded what the command has required beyond its specification
+     */
+    public void answerWhilePermitted(
+            Supplier<CompletionStage<Consumer<Reply>>> starter,
+            Command command,
+            Predicate<ConnectionPrincipal> alsoNeeded) {
+        QueuedClientCommand operation = QueuedLocalCommand.deferred(replies, starter);
+        if (pipeline.enqueue(operation, command)) {
+            requireUntilAnswered(operation, command, alsoNeeded);
+        }
+    }
+
     /** Like {@link #answerLater}, for work that writes: the client's later commands wait for the reply. */
     public void answerInOrder(Supplier<CompletionStage<Consumer<Reply>>> starter, Command command) {
         pipeline.enqueuePrepared(QueuedLocalCommand.deferred(replies, starter), command);
@@ -430,7 +471,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
         } else if (context.pubSub().isRemoved() && command.name().matches("[ps]?subscribe")) {
             error("CLUSTERDOWN this node is not a member of the cluster, and gets no messages: use another node");
         } else {
-            subscriptions.change(task, command);
+            requireUntilAnswered(subscriptions.change(task, command), command);
         }
     }
 
@@ -441,10 +482,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
 
     /** Turns tracking on, or off for null, and replies. */
     public void track(@Nullable TrackingOptions options) {
-        subscriptions.track(options, key -> {
-            ConnectionPrincipal user = caller.principal();
-            return user == null || user.mayReadKey(key);
-        });
+        subscriptions.track(options, caller::principal);
     }
 
     @Override
@@ -508,9 +546,12 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
         }
     }
 
-    /** Whether the user still exists, and may keep this channel's subscriptions. State machine thread only. */
+    /** Whether the user still exists, and may keep this channel's subscriptions and standing requests. State machine thread only. */
     boolean isPermittedFor(ConnectionPrincipal user) {
-        return !user.isUserDeleted() && subscriptions.arePermittedFor(user);
+        return !user.isUserDeleted()
+                && subscriptions.arePermittedFor(
+                        user, command -> user.mayRun(resolver.lookUp(command).spec(), command))
+                && standing.arePermitted();
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.huck.raft.api.Result;
 import dev.huck.raft.api.internal.DeadlockCheckedFuture;
 import dev.huck.raft.api.internal.FeedReads;
 import dev.huck.raft.api.internal.ForwardingAware;
+import dev.huck.raft.api.internal.PermissionHolder;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.engine.reply.ReplyResultCollector;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * An in-process client: a connection that returns replies as values. A lock serializes the sending threads. Futures are
  * completed outside the lock, because their callbacks may send further commands.
  */
-public final class LocalClient implements InternalClient, ForwardingAware {
+public final class LocalClient implements InternalClient, ForwardingAware, PermissionHolder {
     /** Without a limit, a long reply would fill the heap, and any thread could then fail. */
     private static final long MAX_REPLY_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
@@ -322,6 +323,11 @@ public final class LocalClient implements InternalClient, ForwardingAware {
             local.session.skipAudit();
         }
         return client;
+    }
+
+    @Override
+    public void disconnectUnlessPermitted(Command command) {
+        session.disconnectUnlessPermitted(command);
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.ShortReads;
+import dev.huck.raft.api.internal.PermissionHolder;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
@@ -57,6 +58,9 @@ final class MachineCommandQueuer {
      */
     private final boolean allowsShortReads;
 
+    /** The operation of the last routed command, if that command may wait for long. */
+    private @Nullable QueuedClientCommand waiting;
+
     MachineCommandQueuer(
             SharedConnectionContext context,
             StateMachineRunner runner,
@@ -104,6 +108,16 @@ final class MachineCommandQueuer {
             write.blocking().setRank(rank);
         }
         pipeline.enqueueForReplicator(write, command);
+    }
+
+    /** Returns, once, the operation of the command that was just routed if it blocks or takes the connection over. */
+    @Nullable
+    QueuedClientCommand takeWaiting() {
+        QueuedClientCommand operation = waiting;
+        if (operation != null) {
+            waiting = null;
+        }
+        return operation;
     }
 
     /** Whether the state machine recognizes a command. */
@@ -155,7 +169,9 @@ final class MachineCommandQueuer {
                 }
                 markTracking(write);
                 pipeline.holdBack(write, routing.mayBlock());
-                pipeline.enqueueForReplicator(write, whole);
+                if (pipeline.enqueueForReplicator(write, whole) && routing.mayBlock()) {
+                    waiting = write;
+                }
             }
             case REPLACE, PREPARE -> routeReplacement(command, whole, requested);
             case TAKE_OVER -> takeOver(command);
@@ -214,14 +230,16 @@ final class MachineCommandQueuer {
         replies.backpressure.suspendReading();
         QueuedClientCommand handOver = QueuedLocalCommand.deferred(replies, () -> {
             replies.flushReplies();
-            if (replies.connection().takeOver(opener, client)) {
+            if (replies.connection().takeOver(opener, () -> PermissionHolder.holding(command, client.get()))) {
                 return new CompletableFuture<>();
             }
             replies.backpressure.resumeReading();
             return CompletableFuture.completedFuture(
                     reply -> reply.error("ERR '" + command.name() + "' needs a connection to the node's port"));
         });
-        if (!pipeline.enqueue(handOver, command)) {
+        if (pipeline.enqueue(handOver, command)) {
+            waiting = handOver;
+        } else {
             replies.backpressure.resumeReading();
         }
     }

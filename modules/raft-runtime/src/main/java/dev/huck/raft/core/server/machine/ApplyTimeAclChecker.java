@@ -64,7 +64,7 @@ public final class ApplyTimeAclChecker {
         }
         return switch (denial.reason()) {
             case COMMAND, GROUP, AUTH -> Permission.COMMAND_DENIED;
-            case KEY -> Permission.KEY_DENIED;
+            case KEY, KEY_PREFIX -> Permission.KEY_DENIED;
             case CHANNEL -> Permission.CHANNEL_DENIED;
         };
     }

@@ -20,35 +20,41 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks a user's right to a session when a write is applied, because the client's node may not know the session yet. That
- * node logs the write of a user with limited key patterns as {@code as-user user command…}. That command is internal,
- * so only unrestricted users can send it directly.
+ * Checks the rights that depend on the data when a write is applied, because the client's node may lag: the right to a session, and
+ * to the keys that a deletion reaches. That node logs the write of a limited user as {@code as-user user command…}. That command is
+ * internal, so only unrestricted users can send it directly.
  */
-public final class SessionAcl {
+public final class WriteAcl {
     private static final String AS_USER = "as-user";
     /** The same for a command that is refused while the heap is full. */
     private static final String STORE_AS_USER = "store-as-user";
 
+    /** The options and subcommands that reach a session, or delete. */
+    private static final List<String> CHECKED_WORDS = List.of("SESSION", "OWN", "RENEW", "DELETE");
+
     private final SessionKeys keys;
     private CommandTable commands = CommandTable.EMPTY;
-    /** The user whose write is being applied; null for a user that may use all keys. */
+    /** The user whose write is being applied; null for an unrestricted user. */
     private @Nullable SessionUser user;
 
+    /** Whether that write has the effect of {@link CommandVersions#STRICT_RIGHTS}. */
+    private boolean isStrict;
+
     /** @param keys the keys that belong to sessions */
-    public SessionAcl(SessionKeys keys) {
+    public WriteAcl(SessionKeys keys) {
         this.keys = keys;
     }
 
     /** Declares the internal commands. */
     public void declare(CommandTable.Builder table) {
-        table.write(AS_USER, atLeast(2), this::run, SessionAcl::describe);
+        table.write(AS_USER, atLeast(2), this::run, WriteAcl::describe);
         table.write(STORE_AS_USER, atLeast(2), this::run, spec -> describe(spec).flags("denyoom"));
     }
 
     private static CommandSpec describe(CommandSpec spec) {
         return spec.flags("internal", "in_session")
                 .help(
-                        "What a write with a session becomes in the log, for a user with limited rights; not for clients.",
+                        "What a deletion or a write with a session becomes in the log, for a user with limited rights; not for clients.",
                         "user",
                         "command",
                         "[word ...]");
@@ -61,8 +67,8 @@ public final class SessionAcl {
 
     /** Returns the command to log instead of a client's command; the same object if it needs no check. */
     public Command wrapWithUser(Caller caller, Command command) {
-        CommandSpec spec = isWrapper(command) || caller.mayUseAllKeys() ? null : commands.spec(command);
-        if (spec == null || !spec.flags().contains("write") || !mayNameSession(command)) {
+        CommandSpec spec = isWrapper(command) || !needsUser(caller, command) ? null : commands.spec(command);
+        if (spec == null || !spec.flags().contains("write")) {
             return command;
         }
         spec.accept(command);
@@ -79,9 +85,12 @@ public final class SessionAcl {
     }
 
     /** A value that equals one of these words only costs a needless wrapper. */
-    private static boolean mayNameSession(Command command) {
-        return command.name().equals("session")
-                || IntStream.range(0, command.count()).anyMatch(i -> command.is(i, "SESSION") || command.is(i, "OWN"));
+    private static boolean needsUser(Caller caller, Command command) {
+        boolean isChecked = command.name().equals("session")
+                || command.name().equals("delete")
+                || IntStream.range(0, command.count())
+                        .anyMatch(i -> CHECKED_WORDS.stream().anyMatch(word -> command.is(i, word)));
+        return isChecked && !caller.mayUseAllKeys(command, "/");
     }
 
     private static boolean isWrapper(Command command) {
@@ -89,7 +98,7 @@ public final class SessionAcl {
     }
 
     /** Routes a wrapped command that may block, and returns false for any other command. */
-    public boolean routeBlocking(Applier applier, Command command) {
+    boolean routeBlocking(Applier applier, Command command) {
         CommandSpec spec = isWrapper(command) && command.count() >= 2 ? commands.spec(command.carried(1)) : null;
         boolean mayBlock = spec != null && spec.flags().contains("blocking");
         if (mayBlock) {
@@ -104,6 +113,7 @@ public final class SessionAcl {
         }
         String name = whole.string(0);
         user = SessionUser.of(name, command -> context.permission(name, command, false) == Permission.GRANTED);
+        isStrict = context.version() >= CommandVersions.STRICT_RIGHTS;
         try {
             commands.run(context, whole.carried(1), reply);
         } finally {
@@ -117,13 +127,32 @@ public final class SessionAcl {
     }
 
     /**
+     * Whether the user of the running write may also run another command.
+     *
+     * @param command the command
+     * @return true below {@link CommandVersions#STRICT_RIGHTS}
+     */
+    public boolean mayRun(Command command) {
+        return user == null || !isStrict || user.may().test(command);
+    }
+
+    /** Like {@link #check}, for a command that renews a session through the token of one of its claims. */
+    void checkRenewalByToken(LockSession session) {
+        if (isStrict) {
+            check(session);
+        }
+    }
+
+    /**
      * Checks that the user of the running write may renew or close a session, or add to it.
      *
      * @throws CommandException if the user may not
      */
     void check(LockSession session) {
-        if (user != null) {
-            user.requireRightTo(session, keys, false);
+        if (user != null && isStrict) {
+            user.requireOwnerOf(session);
+        } else if (user != null) {
+            user.requireRightToPaths(session, keys);
         }
     }
 }
