@@ -74,15 +74,21 @@ class GroupAclTest {
                 assertEquals("PONG", ask(app, "PING"));
                 assertEquals("OK", ask(app, "CLIENT SETNAME mine"));
                 assertEquals("NOPERM this user has no permissions to access the 'default' group", ask(app, "GET k"));
-                assertDenied(app, "RAFT GROUP USE b", "RAFT GROUP USE missing", "SUBSCRIBE c", "INFO", "FLUSHALL");
+                assertDenied(app, "SUBSCRIBE c", "INFO", "FLUSHALL", "RAFT GROUP USE b", "RAFT GROUP USE missing");
                 assertEquals("[a]", ask(app, "RAFT GROUP NAMES"));
                 assertFalse(ask(app, "RAFT GROUP LIST").contains("name, b"));
                 assertTrue(ask(app, "RAFT GROUP STATUS").contains("replicas, 1,"));
                 assertEquals("OK", ask(app, "RAFT GROUP USE a"));
                 assertEquals("OK", ask(app, "SET k v"));
                 assertEquals("OK", ask(app, "CLIENT SETNAME other"));
-                assertDenied(app, "RAFT GROUP USE default", "RAFT GROUP DROP b", "RAFT GROUP CREATE c");
-                assertDenied(app, "ACL SETUSER app allgroups", "CLIENT KILL ID 9999", "CONFIG SET maxclients 1");
+                assertDenied(app, "RAFT GROUP DROP b", "RAFT GROUP CREATE c");
+                assertDenied(
+                        app,
+                        "ACL SETUSER app allgroups",
+                        "CLIENT KILL ID 9999",
+                        "CONFIG SET maxclients 1",
+                        "RAFT GROUP USE default");
+                assertEquals("OK", ask(app, "RAFT GROUP USE a"));
                 assertEquals("v", ask(app, "GET k"));
             }
         }

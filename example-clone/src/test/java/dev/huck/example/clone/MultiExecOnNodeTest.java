@@ -49,25 +49,14 @@ class MultiExecOnNodeTest {
             line(subscriber, "SUBSCRIBE news");
             line(client, "MULTI");
             for (String each : new String[] {
-                "SET a 1",
-                "PUBLISH news hello",
-                "GET a",
-                "PING",
-                "PING x",
-                "ECHO y",
-                "SELECT 0",
-                "SELECT 16",
-                "TIME",
-                "GET a"
+                "SET a 1", "PUBLISH news hello", "GET a", "PING", "PING x", "ECHO y", "SELECT 0", "TIME", "GET a"
             }) {
                 assertEquals("QUEUED", line(client, each), each);
             }
             List<?> replies = assertInstanceOf(List.class, line(client, "EXEC"));
-            assertEquals(
-                    List.of("OK", 1L, "1", "PONG", "x", "y", "OK", new ErrorReply("ERR DB index is out of range")),
-                    replies.subList(0, 8));
-            assertEquals(2, assertInstanceOf(List.class, replies.get(8)).size());
-            assertEquals("1", replies.get(9));
+            assertEquals(List.of("OK", 1L, "1", "PONG", "x", "y", "OK"), replies.subList(0, 7));
+            assertEquals(2, assertInstanceOf(List.class, replies.get(7)).size());
+            assertEquals("1", replies.get(8));
             assertEquals(List.of("message", "news", "hello"), subscriber.receive());
         }
     }

@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows which commands are read-only and which may block, from the cluster's ACL categories. A subcommand is named as
+ * Knows which commands are read-only, which may block, and which select a group, from the nodes' lists. A subcommand is named as
  * in {@code object|encoding}.
  */
 final class CommandCategories {
@@ -38,6 +38,7 @@ final class CommandCategories {
             "xreadgroup");
 
     private volatile Set<String> reads = Set.of();
+    private volatile Set<String> selections = Set.of();
     /** Null until a node has listed them. */
     private volatile @Nullable Set<String> blocking;
 
@@ -49,6 +50,19 @@ final class CommandCategories {
         if (blockingNames instanceof Result.Array array) {
             blocking = names(array);
         }
+    }
+
+    /** Stores a node's list of the state machine's commands that select a group; an error is ignored. */
+    void updateSelections(Result names) {
+        if (names instanceof Result.Array array) {
+            selections = names(array);
+        }
+    }
+
+    /** Whether a command is {@code RAFT GROUP USE}, or stands for it, as the coordinator's {@code ENTER} does. */
+    boolean selectsGroup(Command command) {
+        return selections.contains(command.name())
+                || (command.name().equals("raft") && command.count() > 1 && command.is(0, "group") && command.is(1, "use"));
     }
 
     private static Set<String> names(Result.Array array) {

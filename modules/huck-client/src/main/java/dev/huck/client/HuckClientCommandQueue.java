@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
@@ -32,6 +33,10 @@ import org.jspecify.annotations.Nullable;
 final class HuckClientCommandQueue {
     private static final Answer CLOSED = ReplyClassifier.notExecuted("the client is closed");
     private static final Answer NO_REPLY = ReplyClassifier.unknown("no reply in time");
+    private static final Answer GROUP_NOT_SELECTED = ReplyClassifier.refused(new Result.Error(
+            "ERR not done: this client was told to select a group, which would last only until it reconnects: build a new client with HuckClient.builder().group(name)"));
+    private static final Answer DATABASE_NOT_SELECTED = ReplyClassifier.refused(new Result.Error(
+            "ERR not done: this client's last SELECT has failed; send a valid SELECT"));
     private static final int MAX_PENDING_COMMANDS = 100_000;
     private static final long TICK_MILLIS = 20;
     private static final long MIN_BACKOFF_MILLIS = 5;
@@ -68,6 +73,12 @@ final class HuckClientCommandQueue {
     private long cancelDeadline;
     /** The argument of the last successful {@code SELECT}, which is repeated on each new connection. */
     private @Nullable String database;
+
+    /** The outcome of the last {@code SELECT} that this queue has accepted. */
+    private @Nullable CompletableFuture<Answer> lastSelect;
+
+    /** Whether the caller has tried to select a group, so that its later commands are not meant for the client's group. */
+    private boolean expectsAnotherGroup;
 
     private boolean isProbing;
     private boolean isClosed;
@@ -122,6 +133,7 @@ final class HuckClientCommandQueue {
 
     /** Like {@link #add}, for callers on the queue's thread. */
     void accept(PendingRequest request) {
+        noteSelect(request);
         if (isClosed) {
             request.complete(CLOSED);
         } else if (unsent.size() + sent.size() >= MAX_PENDING_COMMANDS) {
@@ -133,6 +145,15 @@ final class HuckClientCommandQueue {
                 tick = loop.scheduleAtFixedRate(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
             }
             sendQueued();
+        }
+    }
+
+    /** A node refuses the commands that follow a failed {@code SELECT}, but only on the same connection. */
+    private void noteSelect(PendingRequest request) {
+        if (!request.isSingle(command -> command.name().equals("select"))) {
+            request.lastSelect = lastSelect;
+        } else if (lastSelect != null || !request.isSingle(select -> select.count() == 1 && select.is(0, "0"))) {
+            lastSelect = request.future();
         }
     }
 
@@ -162,6 +183,11 @@ final class HuckClientCommandQueue {
         }
         while (!unsent.isEmpty()) {
             PendingRequest request = unsent.element();
+            expectsAnotherGroup |= request.contains(categories::selectsGroup);
+            if (expectsAnotherGroup || request.followsFailedSelect()) {
+                unsent.remove().complete(expectsAnotherGroup ? GROUP_NOT_SELECTED : DATABASE_NOT_SELECTED);
+                continue;
+            }
             if (blockingRunner != null && request.isSingle(categories::isBlocking)) {
                 if (!sent.isEmpty() || !blockingRunner.tryStart(request, node.address(), database)) {
                     problem = sent.isEmpty() ? "too many commands are blocked" : "earlier commands have no reply";

@@ -50,6 +50,10 @@ final class PendingRequest {
     @Nullable
     Answer answer;
 
+    /** The outcome of the client's last {@code SELECT} before this request; null if there was none. */
+    @Nullable
+    CompletableFuture<Answer> lastSelect;
+
     private final List<Command> commands;
     private final boolean isTransaction;
     private final ReadOptions options;
@@ -86,10 +90,6 @@ final class PendingRequest {
 
     /** Returns an error if the request contains a command that this client does not support; otherwise empty. */
     Optional<Answer> checkSupported() {
-        if (commands.stream().anyMatch(PendingRequest::selectsGroup)) {
-            return Optional.of(ReplyClassifier.refused(new Result.Error("ERR RAFT GROUP USE applies to one connection,"
-                    + " and this client may change connections: use HuckClient.builder().group(name)")));
-        }
         return commands.stream()
                 .filter(PendingRequest::changesConnectionState)
                 .findFirst()
@@ -97,10 +97,6 @@ final class PendingRequest {
                         new Result.Error("ERR " + command.name().toUpperCase(Locale.ROOT)
                                 + " applies to one connection, and this client may change connections: use transaction(),"
                                 + " read options, or a plain Redis client")));
-    }
-
-    private static boolean selectsGroup(Command command) {
-        return command.name().equals("raft") && command.count() > 1 && command.is(0, "group") && command.is(1, "use");
     }
 
     private static boolean changesConnectionState(Command command) {
@@ -127,6 +123,16 @@ final class PendingRequest {
     /** Whether this request is a single command that passes the test. No command blocks in a transaction. */
     boolean isSingle(Predicate<Command> test) {
         return !isTransaction && test.test(commands.get(0));
+    }
+
+    /** Whether any command of this request passes the test. */
+    boolean contains(Predicate<Command> test) {
+        return isTransaction ? commands.stream().anyMatch(test) : test.test(commands.get(0));
+    }
+
+    /** Whether the last {@code SELECT} before this request has failed, or may have. */
+    boolean followsFailedSelect() {
+        return lastSelect != null && lastSelect.isDone() && (lastSelect.isCompletedExceptionally() || lastSelect.join().result().isError());
     }
 
     /** Returns the database that the request has selected, given its result; empty if it has selected none. */

@@ -78,6 +78,23 @@ class HuckClientTest {
     }
 
     @Test
+    void refusedSelectStopsCommandsAlsoOnTheNextConnection() throws Exception {
+        try (HuckClient client = HuckClient.connect(leader());
+                HuckClient other = HuckClient.connect(leader())) {
+            long id = client.call("client", "id").asLong();
+            assertTrue(join(client, "select", 1).isError());
+            assertEquals(1, other.call("client", "kill", "id", id).asLong());
+            // The first attempt may still use the closed connection.
+            for (int attempt = 0; attempt < 2; attempt++) {
+                assertTrue(join(client, "add", 1).isError());
+            }
+            var selected = client.send("select", 0).toCompletableFuture();
+            assertInstanceOf(Result.Int.class, client.call("count"));
+            assertEquals("OK", selected.get().asString());
+        }
+    }
+
+    @Test
     void waitingForAReplyInACallbackFailsAtOnce() {
         Thread caller = Thread.currentThread();
         try (HuckClient client = HuckClient.connect(leader())) {

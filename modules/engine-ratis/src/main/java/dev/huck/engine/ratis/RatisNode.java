@@ -12,6 +12,7 @@ import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.group.ReplicaSetup;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.ProgramSummary;
+import dev.huck.raft.core.model.entry.SyncedEntries;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
@@ -215,6 +216,11 @@ final class RatisNode extends AbstractNode {
         try {
             attachGroups(engine, supplier);
             ratis.server().start();
+            ratis.readLog(machine.appliedIndex(), entry -> {
+                if (SyncedEntries.changesUsers(entry.payload())) {
+                    machine.previewUsers(entry);
+                }
+            });
         } catch (IOException | RuntimeException e) {
             closeAfterFailedStart();
             throw e;

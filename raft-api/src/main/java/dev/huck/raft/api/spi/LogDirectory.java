@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -32,14 +33,21 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Creates a directory and its missing parents. Each directory is made durable before its child is created.
+     * Creates a directory and its missing parents, which only their owner can open. Each directory is made durable before its
+     * child is created.
      *
      * @param directory the directory, which may already exist
      * @return the directory's real path
      * @throws IOException if it can't be created or synced
      */
     public static Path make(Path directory) throws IOException {
-        return make(directory, LogDirectory::sync);
+        FileAttribute<?>[] ownerOnly =
+                directory.getFileSystem().supportedFileAttributeViews().contains("posix")
+                        ? new FileAttribute<?>[] {
+                            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))
+                        }
+                        : new FileAttribute<?>[0];
+        return make(directory, LogDirectory::sync, ownerOnly);
     }
 
     /**

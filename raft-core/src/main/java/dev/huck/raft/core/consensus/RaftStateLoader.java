@@ -11,6 +11,9 @@ import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.entry.CommittedTerms;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.entry.SalvagedTail;
+import dev.huck.raft.core.model.entry.SyncedEntries;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +27,7 @@ public final class RaftStateLoader {
     private final LogPosition snapshot;
     private final RaftLog log;
     private final ConfigurationHistory configurations;
+    private final List<LogEntry> userChanges = new ArrayList<>();
     private long stampEnd;
     private long lead;
     private long committedBeforeStart;
@@ -114,6 +118,9 @@ public final class RaftStateLoader {
      */
     public void load(LogEntry entry) {
         log.load(entry);
+        if (SyncedEntries.changesUsers(entry.payload())) {
+            userChanges.add(entry);
+        }
         stampEnd = Math.max(stampEnd, LogEntryCodec.stampEnd(entry.payload()));
         lead = LogEntryCodec.lead(entry.payload());
         if (LogEntryCodec.type(entry.payload()) == LogEntryCodec.CONFIGURATION) {
@@ -122,6 +129,11 @@ public final class RaftStateLoader {
                 configurations.append(configuration);
             }
         }
+    }
+
+    /** Returns the loaded entries that change ACL users. */
+    public List<LogEntry> userChanges() {
+        return List.copyOf(userChanges);
     }
 
     /**

@@ -133,9 +133,9 @@ class GroupClientsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
-    void failedUseKeepsTheGroupAndResetLeavesIt(int node) throws IOException {
+    void failedUseStopsCommandsUntilReset(int node) throws IOException {
         assertEquals(
-                "[OK, NOTFOUND, 1, ERR, RESET, null]",
+                "[OK, NOTFOUND, ERR, ERR, RESET, null]",
                 pipeline(connect(node, "g"), "SET k 1", "RAFT GROUP USE none", "GET k", "NOSUCH", "RESET", "GET k"));
     }
 

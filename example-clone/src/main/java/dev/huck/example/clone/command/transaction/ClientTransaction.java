@@ -2,6 +2,7 @@ package dev.huck.example.clone.command.transaction;
 
 import dev.huck.example.clone.command.script.ScriptCommands;
 import dev.huck.example.clone.command.support.NumericArguments;
+import dev.huck.example.clone.command.support.TransactionBuiltins;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -93,7 +94,7 @@ public final class ClientTransaction implements Caller.Transaction {
             fail(caller);
             throw new CommandException("ERR the transaction is longer than " + (MAX_BYTES >> 20) + " MB");
         }
-        Command kept = detachFromBuffer(command);
+        Command kept = detachFromBuffer(TransactionBuiltins.forLog(command));
         queued.add(kept);
         hold(caller, kept.heldBytes() + OBJECT_OVERHEAD_BYTES);
     }
@@ -200,7 +201,8 @@ public final class ClientTransaction implements Caller.Transaction {
 
     /**
      * Refuses a transaction that would leave the connection in another database. The client's next command may be
-     * routed before the outcome of the transaction is known, and could then go to the wrong database.
+     * routed before the outcome of the transaction is known, and could then go to the wrong database. So would the
+     * commands that follow an invalid {@code SELECT} within the transaction.
      */
     void checkEndsIn(int first) {
         int last = first;
@@ -208,7 +210,7 @@ public final class ClientTransaction implements Caller.Transaction {
             try {
                 last = command.name().equals("select") ? NumericArguments.database(command, 0) : last;
             } catch (CommandException e) {
-                // The client gets this error as the result of the SELECT within the EXEC reply.
+                throw new CommandException("EXECABORT Transaction discarded because of: " + e.getMessage());
             }
         }
         if (last != first) {

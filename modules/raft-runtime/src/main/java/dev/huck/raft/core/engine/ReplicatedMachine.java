@@ -51,6 +51,13 @@ public interface ReplicatedMachine {
     long appliedIndex();
 
     /**
+     * Shows an entry of this node's log that {@linkplain dev.huck.raft.core.model.entry.SyncedEntries#changesUsers changes users}, so that
+     * a password is in force although no leader has confirmed the entry since the start. An engine shows all such entries, in
+     * order, before the node serves clients.
+     */
+    void previewUsers(LogEntry entry);
+
+    /**
      * Starts the state machine thread, which may call the replicator from this point on.
      *
      * @param logged the last index in this node's log at startup; entries up to this index are replayed without

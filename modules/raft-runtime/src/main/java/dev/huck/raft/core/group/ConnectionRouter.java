@@ -19,10 +19,11 @@ import dev.huck.raft.core.group.shard.ShardRouter;
 import dev.huck.raft.core.group.shard.ShardRoutes;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
-import dev.huck.raft.core.server.connection.ClientChannels;
 import dev.huck.raft.core.server.connection.ClientSession;
 import dev.huck.raft.core.server.connection.ConnectionSettings;
 import dev.huck.raft.core.server.connection.GroupChannel;
+import dev.huck.raft.core.server.connection.GroupRouter;
+import dev.huck.raft.core.server.connection.RefusedSelection;
 import dev.huck.raft.core.server.connection.SingleReplyConnection;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * Sends the commands of a client that has selected a group to that group, and the node's commands to the default group.
  * Connection's thread only, unless stated otherwise.
  */
-final class ConnectionRouter implements ClientChannels {
+final class ConnectionRouter implements GroupRouter {
 
     private static final String BUSY =
             "BUSY too many commands are in progress on this node (--memory-budget); nothing was done, try again";
@@ -58,6 +59,12 @@ final class ConnectionRouter implements ClientChannels {
     private final ShardRouter shards;
 
     private volatile GroupRoute selected;
+
+    /** The route of the last {@link #useGroup}, while earlier commands delay its selection. */
+    private @Nullable GroupRoute upcoming;
+
+    /** Whether the client's last choice of another group was refused; see {@link RefusedSelection}. */
+    private boolean isSelectionRefused;
 
     /** Whether the client has sent a subscription command, which may still be delayed or on its way to another node. */
     private volatile boolean listens;
@@ -85,8 +92,24 @@ final class ConnectionRouter implements ClientChannels {
         this.shards = new ShardRouter(shardRoutes);
         output.lock.run(() -> homeRoute.connectHome(() -> gate.open(output::start)));
         if (!group.equals(Groups.DEFAULT)) {
-            inOrder(() -> use(GroupRoute.toName(context, group)));
+            useGroup(group);
         }
+    }
+
+    @Override
+    public void useGroup(String group) {
+        output.lock.run(() -> {
+            GroupRoute route = group.equals(Groups.DEFAULT) ? homeRoute : GroupRoute.toName(context, group);
+            upcoming = route;
+            gate.run(() -> shardRoutes.afterEarlierCommands(() -> {
+                upcoming = route.equals(upcoming) ? null : upcoming;
+                isSelectionRefused = false;
+                // A client that only renews its login keeps its watched keys and its subscriptions.
+                if (!group.equals(selected.name())) {
+                    use(route);
+                }
+            }));
+        });
     }
 
     // ---- commands
@@ -96,6 +119,10 @@ final class ConnectionRouter implements ClientChannels {
         output.lock.run(() -> {
             RoutedCommand request = reserve(command, null, options, settings);
             if (request == null) {
+                String group = context.home().groupSelectedBy(command);
+                if (group != null) {
+                    gate.run(() -> onSelectionRefused(group));
+                }
                 return;
             }
             boolean isQueued = session.isInTransaction();
@@ -137,6 +164,9 @@ final class ConnectionRouter implements ClientChannels {
         if (group != null) {
             // Commands for a shard must not be overtaken through the route that the selection opens.
             shardRoutes.afterEarlierCommands(() -> select(request, group));
+        } else if (isSelectionRefused
+                && RefusedSelection.concernsGroup(command, context.home().context())) {
+            request.fail(RefusedSelection.GROUP_ERROR);
         } else if (isSharded()) {
             shards.route(request, command);
         } else if (!isQueued && isForDefaultGroup(command, mayBeSubscribed)) {
@@ -173,6 +203,7 @@ final class ConnectionRouter implements ClientChannels {
     private void select(RoutedCommand request, String group) {
         if (request.settings().database() != 0) {
             request.fail("ERR a group can only be selected in database 0: send SELECT 0 first");
+            onSelectionRefused(group);
             return;
         }
         gate.close();
@@ -181,14 +212,26 @@ final class ConnectionRouter implements ClientChannels {
             if (reply.errorMessage() == null) {
                 GroupRecord found = context.locator().directory().group(group);
                 use(new GroupRoute(context, group, found == null ? GroupRoute.UNRESOLVED : found.id()));
+            } else {
+                onSelectionRefused(group);
             }
             gate.open();
         }));
     }
 
+    private void onSelectionRefused(String group) {
+        isSelectionRefused = !group.equals(selected.name());
+    }
+
+    /** Returns the route of the group that the client's login has named last, or else that of the selected group. */
+    private GroupRoute chosen() {
+        return upcoming == null ? selected : upcoming;
+    }
+
     private void use(GroupRoute route) {
         String group = route.name();
         session.onGroupSelected(group);
+        isSelectionRefused = false;
         routes.forEach(GroupRoute::closeWhenIdle);
         routes.removeIf(GroupRoute::isIdle);
         selected = group.equals(Groups.DEFAULT) ? homeRoute : route;
@@ -257,8 +300,8 @@ final class ConnectionRouter implements ClientChannels {
 
     @Override
     public boolean usesShards() {
-        return output.lock.call(
-                () -> isSharded() || context.locator().directory().shards().shardOf(selected.name()) >= 0);
+        return output.lock.call(() -> (chosen().equals(homeRoute) && shardRoutes.count() > 0)
+                || context.locator().directory().shards().shardOf(chosen().name()) >= 0);
     }
 
     /** Each group turns tracking on before its next command. A client that listens to prefixes sends no command. */
@@ -293,7 +336,7 @@ final class ConnectionRouter implements ClientChannels {
 
     @Override
     public @Nullable Machine machine() {
-        return output.lock.call(() -> selected.prototype());
+        return output.lock.call(() -> chosen().prototype());
     }
 
     @Override

@@ -81,13 +81,15 @@ final class HttpAuthenticator {
                 .client()
                 .ask(Command.of("raft", "group", "use", group))
                 .thenApply(answer -> {
+                    currentGroup = group;
                     if (answer.result() instanceof Result.Error error) {
+                        // The client refuses further commands, until the next request resets it.
+                        currentGroupId = UNKNOWN_GROUP;
                         return Optional.of(
                                 error.message().startsWith("NOTFOUND ")
                                         ? Response.text(404, error.message())
                                         : Response.error(answer));
                     }
-                    currentGroup = group;
                     currentGroupId = id;
                     return Optional.empty();
                 });

@@ -144,6 +144,7 @@ final class RaftGroupComponents {
                 host, known.storeId(), snapshots, limits.chunkBytes(), machine, mailbox::post, batches);
         RaftStateLoader initial = NodeStartup.recover(log, snapshots.newest(), limits);
         initial.protectCommitted(CommitFile.read(environment.disk(), known.storeId()));
+        initial.userChanges().forEach(machine::previewUsers);
         this.startupEvents = log.events();
         this.salvagedTailReader = new SalvagedTailReader(log.salvagedTail(), host.files(), mailbox::post);
         this.record = log.record(); // Read the record again, as loading the log may have changed it.

@@ -1,6 +1,7 @@
 package dev.huck.raft.core.engine.reply;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.core.platform.logging.RedactedCommand;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -8,7 +9,6 @@ import java.util.Locale;
 /** Formats a command as a line of {@code MONITOR} output, as Redis does. */
 public final class MonitorLineFormatter {
     private static final int MAX_ARGUMENT_BYTES = 1024;
-    private static final byte[] REDACTED = "(redacted)".getBytes(StandardCharsets.US_ASCII);
 
     private MonitorLineFormatter() {}
 
@@ -31,16 +31,11 @@ public final class MonitorLineFormatter {
                 .append(remote)
                 .append("] ");
         quote(ByteBuffer.wrap(command.typedName().getBytes(StandardCharsets.UTF_8)), line);
-        for (int i = 0; i < command.count(); i++) {
-            quote(isCredential(command, i) ? ByteBuffer.wrap(REDACTED) : command.buffer(i), line.append(' '));
+        Command shown = RedactedCommand.withoutSecrets(command);
+        for (int i = 0; i < shown.count(); i++) {
+            quote(shown.buffer(i), line.append(' '));
         }
         return line.toString();
-    }
-
-    /** Whether an argument may be a user name or password. A malformed {@code HELLO} may have them anywhere. */
-    private static boolean isCredential(Command command, int argument) {
-        return command.name().equals("auth")
-                || (command.name().equals("hello") && argument > 0 && !(argument == 1 && command.is(1, "auth")));
     }
 
     private static void quote(ByteBuffer bytes, StringBuilder to) {

@@ -91,7 +91,7 @@ public final class GroupRoute {
         return route;
     }
 
-    /** Returns a route to whichever group has the name, for an in-process client, which can't connect again. */
+    /** Returns a route to whichever group has the name, for a client that has chosen the group once for all its connections. */
     public static GroupRoute toName(RouteContext context, String name) {
         GroupRoute route = new GroupRoute(context, name, UNRESOLVED);
         route.followsName = true;

@@ -20,6 +20,9 @@ public final class EntryCommandReader {
     /** Marks that an {@link CommandOrigin} follows, before the command's kind byte. */
     static final byte FORWARDED = 4;
 
+    /** Like {@link #TAGGED}, for a tag that names a user. */
+    static final byte TAGGED_WITH_USER = 5;
+
     private ByteBuffer in;
     private final int count;
     /** Where the first command begins. */
@@ -60,10 +63,11 @@ public final class EntryCommandReader {
             if (origin != null) {
                 kind = in.get();
             }
-            if (kind < PLAIN || kind > ENGINE) {
+            boolean hasUser = kind == TAGGED_WITH_USER;
+            if (!hasUser && (kind < PLAIN || kind > ENGINE)) {
                 throw new IllegalArgumentException("a command has flags " + kind + " of a newer version");
             }
-            tag = kind == TAGGED ? SessionTag.decode(in) : null;
+            tag = hasUser || kind == TAGGED ? SessionTag.decode(in, hasUser) : null;
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("an entry is cut off", e);
         }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * entry has its {@link #lead} in place of the seed.
  *
  * <p>The content of an entry of commands is their count (4), then for each command a kind byte and the command itself.
- * In a client session (see {@link SessionTag}) the tag's 24 bytes come before the command. A forwarded command begins
+ * In a client session (see {@link SessionTag}) the tag comes before the command. A forwarded command begins
  * with a marker byte and its {@link CommandOrigin}. Everything after the count may be compressed. {@link EntryCommandReader} reads
  * the commands. After the last command, each command that has a {@link PartTag} has its ordinal (4) and that tag.
  */
@@ -170,10 +170,13 @@ public final class LogEntryCodec {
                 length += 1 + command.encodedLength();
             } else if (PartTag.isTagged(command)) {
                 length += 1 + PartTag.unwrap(command).encodedLength() + Integer.BYTES + PartTag.BYTES;
-            } else if (SessionTag.of(command) == null) {
-                length += 1 + command.encodedLength();
             } else {
-                length += 1 + SessionTag.BYTES + SessionTag.carried(command).encodedLength();
+                SessionTag tag = SessionTag.of(command);
+                length += 1
+                        + (tag == null
+                                ? command.encodedLength()
+                                : tag.encodedLength()
+                                        + SessionTag.carried(command).encodedLength());
             }
         }
         return length;
@@ -185,7 +188,7 @@ public final class LogEntryCodec {
         }
         SessionTag tag = SessionTag.of(command);
         if (tag != null) {
-            tag.encode(out.put(EntryCommandReader.TAGGED));
+            tag.encode(out);
             SessionTag.carried(command).encode(out);
         } else if (!command.name().equals(SessionTag.ENGINE)) {
             command.encode(out.put(EntryCommandReader.PLAIN));

@@ -10,18 +10,28 @@ import org.jspecify.annotations.Nullable;
  * The session id and sequence number that make retries of a command recognizable (dissertation §6.3). Until the command
  * reaches the log, the tag precedes it as ordinary arguments,
  * {@code RAFT SESSION DO session sequence firstUnanswered CMD …}, so that a node that forwards the command forwards the
- * tag with it. In a log entry the tag takes 24 bytes.
+ * tag with it. In a log entry the tag takes 24 bytes, or 32 with a user.
  *
  * @param sequence the command's number in its session, from 1 without gaps
  * @param firstUnanswered the lowest number that the client has no answer to yet: replies before it can be forgotten
+ * @param user see {@link SessionId#user}
  */
-public record SessionTag(long session, long sequence, long firstUnanswered) {
+public record SessionTag(long session, long sequence, long firstUnanswered, long user) {
     /** The command name under which the engine's own subcommands are found. */
     public static final String ENGINE = "raft";
 
-    static final int BYTES = 24;
+    private static final int BYTES = 24;
     /** Index of the argument that is the name of the wrapped command. */
     private static final int CARRIED_NAME_INDEX = 5;
+
+    /** Creates a tag that names no user. */
+    public SessionTag(long session, long sequence, long firstUnanswered) {
+        this(session, sequence, firstUnanswered, SessionId.NO_USER);
+    }
+
+    public SessionId id() {
+        return new SessionId(session, user);
+    }
 
     /**
      * Whether a command wraps another command that belongs to a client session.
@@ -43,7 +53,8 @@ public record SessionTag(long session, long sequence, long firstUnanswered) {
      * @throws CommandException when it is invalid
      */
     public static SessionTag parse(Command command) {
-        SessionTag tag = new SessionTag(command.integer(2), command.integer(3), command.integer(4));
+        SessionId id = SessionId.of(command);
+        SessionTag tag = new SessionTag(id.number(), command.integer(3), command.integer(4), id.user());
         if (tag.firstUnanswered < 1 || tag.firstUnanswered > tag.sequence || tag.sequence == Long.MAX_VALUE) {
             throw new CommandException(
                     "ERR a session's commands are numbered from 1, and the first unanswered one can't come"
@@ -87,11 +98,22 @@ public record SessionTag(long session, long sequence, long firstUnanswered) {
         return Command.of(ENGINE, words);
     }
 
-    void encode(ByteBuffer out) {
-        out.putLong(session).putLong(sequence).putLong(firstUnanswered);
+    /** Returns the length of the tag in a log entry, without the kind byte. */
+    int encodedLength() {
+        return user == SessionId.NO_USER ? BYTES : BYTES + Long.BYTES;
     }
 
-    static SessionTag decode(ByteBuffer in) {
-        return new SessionTag(in.getLong(), in.getLong(), in.getLong());
+    /** Writes the kind byte and the tag. */
+    void encode(ByteBuffer out) {
+        boolean hasUser = user != SessionId.NO_USER;
+        out.put(hasUser ? EntryCommandReader.TAGGED_WITH_USER : EntryCommandReader.TAGGED);
+        out.putLong(session).putLong(sequence).putLong(firstUnanswered);
+        if (hasUser) {
+            out.putLong(user);
+        }
+    }
+
+    static SessionTag decode(ByteBuffer in, boolean hasUser) {
+        return new SessionTag(in.getLong(), in.getLong(), in.getLong(), hasUser ? in.getLong() : SessionId.NO_USER);
     }
 }

@@ -1,6 +1,7 @@
 package dev.huck.raft.core.model.entry;
 
 import dev.huck.raft.api.Command;
+import java.util.function.Predicate;
 
 /**
  * Says which log entries a node syncs before it acknowledges them, at every durability. Something outside the log depends on
@@ -41,10 +42,20 @@ public final class SyncedEntries {
         if (LogEntryCodec.type(payload) != LogEntryCodec.COMMANDS) {
             return true;
         }
+        return beginsWith(payload, SyncedEntries::beginWith);
+    }
+
+    /** Whether the entry with this payload changes ACL users. */
+    public static boolean changesUsers(byte[] payload) {
+        return LogEntryCodec.type(payload) == LogEntryCodec.COMMANDS
+                && beginsWith(payload, command -> command.count() > 1 && command.is(0, USERS));
+    }
+
+    private static boolean beginsWith(byte[] payload, Predicate<Command> engineCommand) {
         if (!LogEntryCodec.beginsWithEngineCommand(payload)) {
             return false;
         }
         EntryCommandReader commands = LogEntryCodec.reader(payload);
-        return commands.next() && beginWith(commands.command());
+        return commands.next() && engineCommand.test(commands.command());
     }
 }

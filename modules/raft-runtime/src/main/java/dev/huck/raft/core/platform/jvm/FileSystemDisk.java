@@ -92,6 +92,7 @@ public final class FileSystemDisk implements Disk, AutoCloseable {
             }
             Path real = LogDirectory.make(directory, ownerOnly(directory, "rwx------"));
             checkContents(real);
+            PrivateDirectory.restrict(real, NODE_FILE_PATTERN.asMatchPredicate());
             return real;
         } catch (FileAlreadyExistsException e) {
             throw new StartFailed(

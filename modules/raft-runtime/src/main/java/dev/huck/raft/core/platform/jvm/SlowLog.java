@@ -1,6 +1,7 @@
 package dev.huck.raft.core.platform.jvm;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.core.platform.logging.RedactedCommand;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -59,7 +60,7 @@ public final class SlowLog {
      * @param name its client's name
      */
     public void add(Command command, long nanos, long wallNanos, String remote, String name) {
-        target.append(command, nanos, wallNanos, remote, name);
+        target.append(RedactedCommand.withoutSecrets(command), nanos, wallNanos, remote, name);
     }
 
     private void append(Command command, long nanos, long wallNanos, String remote, String name) {

@@ -2,7 +2,9 @@ package dev.huck.raft.core.platform.logging;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.internal.Texts;
+import java.util.Arrays;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -20,6 +22,8 @@ public record RedactedCommand(String text, boolean isComplete) {
                     + "|all(keys|channels|commands|groups)|nocommands|clearselectors|(skip-)?sanitize-payload)\\)?");
 
     private static final Pattern SECRET_SETTING = Pattern.compile("(?i)pass|auth|secret|token|credential");
+
+    private static final Set<String> MAY_HAVE_SECRETS = Set.of("acl", "auth", "config", "hello");
 
     /** Converts a command. */
     public static RedactedCommand of(Command command) {
@@ -79,5 +83,22 @@ public record RedactedCommand(String text, boolean isComplete) {
 
     static String shortened(String text) {
         return Texts.shortened(text, MAX_WORD_LENGTH);
+    }
+
+    /** Returns a command for {@code MONITOR} and {@code SLOWLOG}, in which a mark replaces each argument that may be a secret. */
+    public static Command withoutSecrets(Command command) {
+        if (!MAY_HAVE_SECRETS.contains(command.name())) {
+            return command;
+        }
+        Object[] words = new Object[command.count()];
+        Arrays.setAll(words, at -> {
+            // A malformed HELLO may have the password anywhere.
+            boolean isLogin = command.name().equals("auth")
+                    || (command.name().equals("hello") && at > 0 && !(at == 1 && command.is(1, "auth")));
+            return isLogin || command.length(at) > MAX_WORD_LENGTH
+                    ? Texts.REDACTED
+                    : withoutSecret(command, at, command.string(at));
+        });
+        return Command.of(command.typedName(), words);
     }
 }

@@ -5,13 +5,17 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Reads and writes Redis's ACL file format: one line {@code user NAME rule…} for each user, as {@code ACL LIST} prints
- * them.
+ * them. A file may also have empty lines and comments.
  */
 public final class AclFileFormat {
     private static final String UTF8_BYTE_ORDER_MARK = Latin1Strings.of("\uFEFF");
+
+    /** After a user's rules, a space must follow the sign, which otherwise begins the hash of a password. */
+    private static final Pattern COMMENT = Pattern.compile("(?s)^#.*|[ \\t]+#([ \\t].*|$)");
 
     private final String name;
     private final KnownCommandNames known;
@@ -36,7 +40,7 @@ public final class AclFileFormat {
         AclFileFormat file = new AclFileFormat(name, known);
         List<String> all = toUtf8(text).lines().toList();
         for (int i = 0; i < all.size(); i++) {
-            file.parseLine(i + 1, all.get(i).strip());
+            file.parseLine(i + 1, COMMENT.matcher(all.get(i).strip()).replaceFirst(""));
         }
         if (!file.errors.isEmpty()) {
             throw new AclRuleException(file.errors
@@ -70,7 +74,7 @@ public final class AclFileFormat {
             return;
         }
         List<String> words = List.of(line.split("[ \t]+"));
-        if (words.size() < 2 || !words.get(0).equals("user")) {
+        if (words.size() < 2 || !words.get(0).equalsIgnoreCase("user")) {
             addError(number, " should start with user keyword followed by the username. ");
         } else if (!names.add(words.get(1))) {
             errors.append("WARNING: Duplicate user '")

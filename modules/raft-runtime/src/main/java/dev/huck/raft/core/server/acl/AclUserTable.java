@@ -70,6 +70,13 @@ public record AclUserTable(SortedMap<String, AclUser> users, List<String> latest
         return new AclUserTable(changed, words(name, rules));
     }
 
+    /** Returns this table with the other table's user {@code default}, unless this table has its own. */
+    public AclUserTable withDefaultUserOf(AclUserTable other) {
+        TreeMap<String, AclUser> changed = new TreeMap<>(users);
+        changed.computeIfAbsent(AclUser.DEFAULT, other::get);
+        return new AclUserTable(changed);
+    }
+
     /** Removes users; those that do not exist are skipped. */
     public AclUserTable delete(List<String> names) {
         TreeMap<String, AclUser> changed = new TreeMap<>(users);

@@ -37,6 +37,7 @@ public final class Authenticator {
     private final AclLog log;
     private final LoginThrottle throttle = new LoginThrottle();
     private volatile boolean isCaughtUp;
+    private volatile UserFreshnessSource freshness = () -> UserFreshness.CURRENT;
 
     /**
      * @param password the password with which the node was started, if any
@@ -84,7 +85,8 @@ public final class Authenticator {
         return PasswordHashes.hash(password.getBytes(StandardCharsets.UTF_8));
     }
 
-    AclUserTable table() {
+    /** Returns the cluster's users, which include {@code default} only after that user has been changed. */
+    public AclUserTable table() {
         return users.get();
     }
 
@@ -98,6 +100,15 @@ public final class Authenticator {
 
     boolean isCaughtUp() {
         return isCaughtUp;
+    }
+
+    /** Sets the source of {@link #freshness}, before any client connects. */
+    public void trackFreshness(UserFreshnessSource source) {
+        freshness = source;
+    }
+
+    public UserFreshnessSource freshness() {
+        return freshness;
     }
 
     /** Returns this node's log of denied commands and logins. */

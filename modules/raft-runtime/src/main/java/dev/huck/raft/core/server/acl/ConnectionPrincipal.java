@@ -59,8 +59,8 @@ public final class ConnectionPrincipal {
 
     /**
      * Returns the principal of a new connection, which starts as the user {@code default}. A client that needed no password
-     * stays authenticated when a password is set later, as in Redis; but not if this node was still replaying its log and
-     * had not seen the password yet.
+     * stays authenticated when a password is set later, as in Redis; but not if this node was still catching up, and
+     * may not have seen the password yet.
      *
      * @param group the group whose commands are checked
      * @param remote the client's host:port
@@ -68,7 +68,9 @@ public final class ConnectionPrincipal {
      */
     public static ConnectionPrincipal ofNewConnection(
             Authenticator authenticator, String group, String remote, Supplier<String> description) {
-        boolean isIn = needsNoPassword(authenticator.user(AclUser.DEFAULT)) && authenticator.isCaughtUp();
+        boolean isIn = needsNoPassword(authenticator.user(AclUser.DEFAULT))
+                && authenticator.isCaughtUp()
+                && authenticator.freshness().get() == UserFreshness.CURRENT;
         return new ConnectionPrincipal(
                 authenticator, group, remote, description, new Login(AclUser.DEFAULT, false, isIn));
     }
@@ -204,9 +206,19 @@ public final class ConnectionPrincipal {
                         with(new Login(wanted, outcome == Authenticator.LoginOutcome.OWNER, true), group), null, delay);
     }
 
+    /** Whether a login as this principal's user would succeed now. Unlike {@link #logIn}, this method records no failure. */
+    public boolean acceptsPassword(byte[] password) {
+        return authenticator.check(name(), password) != Authenticator.LoginOutcome.WRONG;
+    }
+
     /** Whether the client may run a command. Unlike {@link #refusal}, this method records no denial. */
     public boolean mayRun(@Nullable CommandSpec spec, Command command) {
-        return isAuthenticated() && check(spec, command, AclScope.of(spec, command, group)) == null;
+        return mayRun(spec, command, AclScope.of(spec, command, group));
+    }
+
+    /** Whether the client may run a command that concerns the given groups. */
+    public boolean mayRun(@Nullable CommandSpec spec, Command command, AclScope scope) {
+        return isAuthenticated() && check(spec, command, scope) == null;
     }
 
     /**

@@ -59,6 +59,11 @@ public final class ReplicatedServer implements ReplicatedMachine {
     }
 
     @Override
+    public void previewUsers(LogEntry entry) {
+        runner.startup().previewUsers(entry);
+    }
+
+    @Override
     public void start(long logged) {
         runner.start(logged);
     }

@@ -99,7 +99,7 @@ final class StateMachineComponents {
         BatchingQueue<Runnable> tasks = new BatchingQueue<>(thread, MAX_TASKS_PER_BATCH, batchHandler);
         inbox = new BatchExecutor(thread, tasks::post);
         applyBatcher = new ApplyBatcher(thread, tasks);
-        startup = new StateMachineStartup(env, state, tasks, shared.authenticator());
+        startup = new StateMachineStartup(env, state, tasks, shared.authenticator(), users);
         WriteExecutor executor =
                 new WriteExecutor(() -> state.clients().schemas().recorded());
         persistence = new StatePersistence(state, shared, executor, thread, snapshotThread, clients);

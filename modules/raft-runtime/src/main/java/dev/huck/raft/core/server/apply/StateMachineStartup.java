@@ -1,12 +1,22 @@
 package dev.huck.raft.core.server.apply;
 
+import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.core.model.entry.EntryCommandReader;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.env.BatchingQueue;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.ProgressTracker;
+import dev.huck.raft.core.server.acl.AclRuleException;
+import dev.huck.raft.core.server.acl.AclUserTable;
+import dev.huck.raft.core.server.acl.AuthenticationUserTable;
 import dev.huck.raft.core.server.acl.Authenticator;
+import dev.huck.raft.core.server.machine.InternalLogCommands;
 import dev.huck.raft.core.server.machine.ReplicatedState;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -20,6 +30,8 @@ public final class StateMachineStartup {
     private final ReplicatedState state;
     private final BatchingQueue<Runnable> tasks;
     private final Authenticator authenticator;
+    private final AuthenticationUserTable users;
+    private final LongSupplier clock;
     private final ProgressTracker replayProgress;
     /** The last index in this node's log at startup. */
     private long startupLastIndex = Long.MAX_VALUE;
@@ -29,9 +41,16 @@ public final class StateMachineStartup {
     private boolean hasReplayedLog;
     private volatile @Nullable NodeStatus startupStatus;
     private volatile int versionInUse;
+    private volatile OptionalLong startedAt = OptionalLong.empty();
 
     StateMachineStartup(
-            NodeEnvironment env, ReplicatedState state, BatchingQueue<Runnable> tasks, Authenticator authenticator) {
+            NodeEnvironment env,
+            ReplicatedState state,
+            BatchingQueue<Runnable> tasks,
+            Authenticator authenticator,
+            AuthenticationUserTable users) {
+        this.users = users;
+        this.clock = env::nanoTime;
         this.state = state;
         this.tasks = tasks;
         this.authenticator = authenticator;
@@ -70,7 +89,31 @@ public final class StateMachineStartup {
         tasks.resume();
     }
 
+    /** See {@link dev.huck.raft.core.engine.ReplicatedMachine#previewUsers}. Thread-safe. */
+    void previewUsers(LogEntry entry) {
+        users.preview(entry.index(), before -> {
+            AclUserTable after = before;
+            for (EntryCommandReader call = LogEntryCodec.reader(entry.payload()); call.next(); ) {
+                try {
+                    if (call.isEngineCommand() && InternalLogCommands.isUserChange(call.command())) {
+                        after = InternalLogCommands.changeUsers(after, call.command());
+                    }
+                } catch (AclRuleException | CommandException refused) {
+                    // Applying the command will change nothing either.
+                }
+            }
+            return after;
+        });
+    }
+
+    /** Returns for how long the engine has been running. Thread-safe. */
+    long nanosSinceStart() {
+        long now = clock.getAsLong();
+        return now - startedAt.orElse(now);
+    }
+
     void beginReplay(long lastIndex) {
+        startedAt = OptionalLong.of(clock.getAsLong());
         startupLastIndex = lastIndex;
         replayStartIndex = state.index();
         checkReplay();

@@ -85,6 +85,9 @@ final class AclFileCommands {
         AclCommands.requireAllMembersSupportAcl(client);
         client.answerLater(
                 () -> runAsync(() -> AclFileFormat.read(FILE_NAME, Latin1Strings.of(read()), known))
+                        // A file that does not mention the user "default" must not remove that user's password.
+                        .thenApply(table -> table.withDefaultUserOf(
+                                client.context().authenticator().table()))
                         .thenCompose(table -> AclCommands.writeUsers(
                                 client,
                                 InternalLogCommands.loadUsers(table),

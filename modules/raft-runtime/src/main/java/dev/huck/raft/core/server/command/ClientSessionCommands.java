@@ -16,10 +16,10 @@ final class ClientSessionCommands {
         table.container("raft|session", "Makes commands that a client repeats take effect only once.");
         table.add(
                 CommandSpec.of("raft|session|open", Arity.arity(2)).help("Opens a session; returns its id."),
-                GroupChannel::write);
+                GroupChannel::changeSession);
         table.add(
                 CommandSpec.of("raft|session|do", Arity.atLeast(6))
-                        .check(SessionTag::parse)
+                        .check(ClientSessionCommands::checkTag)
                         .help(
                                 "Executes a write once, however often it is sent with this number. Numbers"
                                         + " start at 1 and have no gaps. The cluster forgets the replies to numbers"
@@ -34,11 +34,11 @@ final class ClientSessionCommands {
                 CommandSpec.of("raft|session|close", Arity.arity(3))
                         .check(command -> command.integer(2))
                         .help("Closes a session; returns 1 if it existed.", "id"),
-                GroupChannel::write);
+                GroupChannel::changeSession);
         table.add(
                 CommandSpec.of("raft|session|skip", Arity.arity(6))
                         .check(command -> {
-                            SessionTag.parse(command);
+                            checkTag(command);
                             command.integer(5);
                         })
                         .help(
@@ -55,10 +55,15 @@ final class ClientSessionCommands {
                 ClientSessionCommands::writeInShard);
     }
 
+    private static void checkTag(Command command) {
+        command.integer(2); // Only the node may add a user to the id.
+        SessionTag.parse(command);
+    }
+
     private static void writeInShard(GroupChannel client, Command command) {
         if (!client.context().group().isShard()) {
             throw new CommandException("ERR only a shard accepts this command");
         }
-        client.write(command);
+        client.changeSession(command);
     }
 }

@@ -69,8 +69,8 @@ final class CommandIntrospectionCommands {
                 spec("list", Arity.atLeast(1))
                         .help(
                                 "Returns the names of commands and their subcommands.",
-                                "[FILTERBY MODULE name|ACLCAT category|PATTERN pattern]"),
-                answer(CommandIntrospectionCommands::list));
+                                "[FILTERBY MODULE name|ACLCAT category|PATTERN pattern|SELECTS GROUP]"),
+                this::list);
     }
 
     private static CommandSpec spec(String subcommand, Arity arity) {
@@ -103,12 +103,12 @@ final class CommandIntrospectionCommands {
         return found;
     }
 
-    private static void list(Command command, CommandCatalog all, Reply reply) {
-        Predicate<CommandSpec> filter = filter(command);
-        reply.value(all.all().stream().filter(filter).map(CommandSpec::name).toList());
+    private void list(GroupChannel client, Command command) {
+        List<String> names = catalog.apply(client).all().stream().filter(filter(client, command)).map(CommandSpec::name).toList();
+        client.answer(reply -> reply.value(names), command);
     }
 
-    private static Predicate<CommandSpec> filter(Command command) {
+    private static Predicate<CommandSpec> filter(GroupChannel client, Command command) {
         if (command.count() == 1) {
             return spec -> true;
         }
@@ -121,6 +121,9 @@ final class CommandIntrospectionCommands {
             } else if (command.is(2, "pattern")) {
                 Glob pattern = new Glob(command.bytes(3), true);
                 return spec -> pattern.matches(spec.name().getBytes(StandardCharsets.UTF_8));
+            } else if (command.is(2, "selects") && wanted.equals("group")) {
+                // Tells a client which of the state machine's commands do not outlast a reconnect.
+                return spec -> client.groupSelectedBy(Command.of(spec.name(), "")) != null;
             }
         }
         throw CommandException.syntax();

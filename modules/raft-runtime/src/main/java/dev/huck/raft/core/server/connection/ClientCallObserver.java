@@ -5,6 +5,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.core.engine.reply.MonitorLineFormatter;
+import dev.huck.raft.core.model.entry.SessionTag;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
 import dev.huck.raft.core.platform.jvm.CommandCallCounter;
 import dev.huck.raft.core.server.machine.CurrentStateMachineHolder;
@@ -91,10 +92,20 @@ public final class ClientCallObserver {
         if (pubSub.isMonitored()
                 && !resolved.lookup().hasFlag("admin")
                 && hasValidArity(resolved)
+                && !carriesUndeclaredCommand(resolved.command())
                 && counterOf(countedSpec(resolved.lookup(), resolved.spec())) != null) {
             long now = wallClock.getAsLong();
             pubSub.sendToMonitors(MonitorLineFormatter.of(resolved.command(), database, connection.remote(), now));
         }
+    }
+
+    /** A session refuses a command of the node, such as {@code CONFIG SET}, which may have secrets. */
+    private boolean carriesUndeclaredCommand(Command command) {
+        if (!SessionTag.isTagged(command)) {
+            return false;
+        }
+        Command carried = SessionTag.carried(command);
+        return countedSpec(CommandLookup.NOT_FOUND, current.machine().commands().spec(carried)) == null;
     }
 
     private static boolean hasValidArity(ResolvedCommand resolved) {

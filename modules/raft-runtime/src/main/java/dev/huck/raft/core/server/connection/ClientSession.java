@@ -23,7 +23,9 @@ import dev.huck.raft.core.platform.logging.AuditLog.Actor;
 import dev.huck.raft.core.server.acl.AclUser;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.acl.Latin1Strings;
+import dev.huck.raft.core.server.acl.LoginName;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.apply.StateMachineStartup;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -50,6 +52,9 @@ public final class ClientSession
 
     /** Null if the client stays in its group. */
     private final @Nullable RouterFactory routers;
+
+    private final StartupAdmission admission;
+    private final RefusedSelection selection = new RefusedSelection();
 
     private volatile ClientChannels channels;
     private volatile ConnectionSettings settings;
@@ -90,6 +95,7 @@ public final class ClientSession
         this.runner = runner;
         this.resolver = new CommandResolver(context);
         this.principal = principal;
+        this.admission = new StartupAdmission(context, principal == null, this::setPrincipal);
         this.settings = ConnectionSettings.INITIAL.withLogin(principal == null ? null : principal.login());
         this.home = new GroupChannel(connection, context, runner, kind, 0, principal);
         this.channels = home;
@@ -118,9 +124,12 @@ public final class ClientSession
 
     // ---- channels
 
-    /** Selects a group before the first command. */
+    /** Selects a group without a command, and without a check of the client's permission. */
     public void select(String group) {
-        if (routers != null && !group.equals(Groups.DEFAULT)) {
+        selection.setGroupRefused(false);
+        if (channels instanceof GroupRouter router) {
+            router.useGroup(group);
+        } else if (routers != null && !group.equals(Groups.DEFAULT)) {
             onGroupSelected(group);
             channels = routers.openRouter(this, group);
         }
@@ -138,14 +147,16 @@ public final class ClientSession
     /** Returns the channels, after opening a router if the cluster has shards, or if the command selects a group. */
     private ClientChannels channelsFor(@Nullable Command command) {
         ClientChannels current = channels;
-        if (current instanceof GroupChannel
-                && routers != null
-                && !runner.startup().isStarting()) {
-            boolean needsRouter = (context.group().isSharded() && home.caller().attachment() == null)
-                    || (command != null && selectsAnotherGroup(command));
-            if (needsRouter) {
+        if (current instanceof GroupChannel) {
+            boolean selects = command != null && selectsAnotherGroup(command);
+            if (routers != null
+                    && !runner.startup().isStarting()
+                    && ((selects && isLoggedIn())
+                            || (context.group().isSharded() && home.caller().attachment() == null))) {
                 current = routers.openRouter(this, Groups.DEFAULT);
                 channels = current;
+            } else if (selects) {
+                selection.setGroupRefused(true); // The channel reports the error.
             }
         }
         return current;
@@ -153,7 +164,7 @@ public final class ClientSession
 
     private boolean selectsAnotherGroup(Command command) {
         String group = home.groupSelectedBy(command);
-        return group != null && !group.equals(Groups.DEFAULT) && isLoggedIn() && !home.collects(command);
+        return group != null && !group.equals(context.group().name()) && !home.collects(command);
     }
 
     // ---- commands
@@ -170,6 +181,9 @@ public final class ClientSession
     /** Submits a command with its own read options; unset options are taken from the settings. */
     public void submit(Command command, ReadOptions options) {
         unflushedCommands++;
+        if ((!admission.isComplete() || selection.exists()) && refuse(command)) {
+            return;
+        }
         ClientChannels to = channelsFor(command);
         if (ReadOptionsSyntax.isChange(command)) {
             changeReadOptions(command);
@@ -179,6 +193,36 @@ public final class ClientSession
         if (observer != null) {
             to.observeReply(observer, settings);
         }
+    }
+
+    /** Answers with an error and returns true if the node does not know the users, or if the client's selection was refused. */
+    private boolean refuse(Command command) {
+        String notAdmitted = admissionRefusal(command);
+        boolean isQueued = collects(command);
+        if (!isQueued && home.groupSelectedBy(command) != null) {
+            selection.setGroupRefused(notAdmitted != null);
+        }
+        String error = notAdmitted == null && isLoggedIn() ? selection.refusal(command, context) : notAdmitted;
+        if (error == null) {
+            return false;
+        }
+        if (isQueued || (notAdmitted != null && beginsTransaction(command))) {
+            home.replies().abort(); // A part of the transaction might run without this command.
+        }
+        channels.answer(channel -> channel.error(error), settings());
+        return true;
+    }
+
+    private static boolean beginsTransaction(Command command) {
+        return command.name().equals("multi") || command.name().equals("watch");
+    }
+
+    private @Nullable String admissionRefusal(Command command) {
+        String refusal = admission.refusal(command, principal);
+        if (admission.isRevoked()) {
+            home.replies().abort();
+        }
+        return refusal;
     }
 
     /** Returns the observer that writes the command's audit line; null if the command gets no line. */
@@ -214,7 +258,7 @@ public final class ClientSession
 
     /** The change applies to the next command at once, although a channel confirms it only after the earlier replies. */
     private void changeReadOptions(Command command) {
-        if (!mustWaitForStartup(command) && !collects(command) && mayRun(command)) {
+        if (!home.mustWaitForStartup(command) && !collects(command) && mayRun(command)) {
             try {
                 settings = settings.withReads(ReadOptionsSyntax.parse(command));
             } catch (CommandException invalid) {
@@ -285,7 +329,7 @@ public final class ClientSession
 
     @Override
     public boolean mustWaitForStartup(Command command) {
-        return home.mustWaitForStartup(command);
+        return home.mustWaitForStartup(command) || admission.mustWait(command, principal);
     }
 
     @Override
@@ -295,13 +339,16 @@ public final class ClientSession
 
     @Override
     public @Nullable String refusal(Command command) {
-        return resolver.resolve(command, principal, this::collects).refusal();
+        String notAdmitted = admissionRefusal(command);
+        return notAdmitted == null
+                ? resolver.resolve(command, principal, this::collects).refusal()
+                : notAdmitted;
     }
 
     /** Like {@link #refusal}, but records no denial, because a channel will check the command in its turn. */
     private boolean mayRun(Command command) {
         ConnectionPrincipal user = principal;
-        return user == null || user.mayRun(resolver.lookUp(command).spec(), command);
+        return user == null || resolver.mayRun(command, user);
     }
 
     // ---- the transaction
@@ -371,20 +418,51 @@ public final class ClientSession
         reply(error == null ? ReplySink::ok : sink -> sink.error(error));
     }
 
+    /** Only a client of the node's port may name a group. An in-process client may serve several users, as for HTTP. */
     @Override
     public @Nullable String login(@Nullable String user, byte[] password) {
         ConnectionPrincipal before = principal;
         if (before == null) {
             return null;
         }
-        ConnectionPrincipal.LoginResult result = before.logIn(user == null ? null : Latin1Strings.of(user), password);
-        if (result.error() == null) {
+        LoginName name = user == null || SingleReplyConnection.includes(connection)
+                ? null
+                : LoginName.parse(user, this::hasUser);
+        String as = name == null ? user : name.user();
+        String group = name == null ? null : name.group();
+        ConnectionPrincipal.LoginResult result = before.logIn(as == null ? null : Latin1Strings.of(as), password);
+        String error =
+                result.error() == null && group != null ? groupRefusal(result.principal(), group) : result.error();
+        if (error == null) {
             setPrincipal(result.principal());
+            admission.onLogin(password);
+            selection.setLoginRefused(false);
+            if (group != null) {
+                select(group);
+            }
+        } else if (group != null) {
+            selection.setLoginRefused(true);
         }
         if (result.delayNanos() > 0) {
             channels.pause(result.delayNanos());
         }
-        return result.error();
+        return error;
+    }
+
+    /** Returns why a login can't select a group; otherwise null. Whether the group exists shows at each command. */
+    private @Nullable String groupRefusal(ConnectionPrincipal user, String group) {
+        if (!home.maySelect(user, group)) {
+            return "NOPERM this user has no permissions to select the group of this login";
+        } else if (runner.startup().isStarting()) {
+            return StateMachineStartup.STARTING_ERROR;
+        } else if (group.equals(selectedGroup)) {
+            return null;
+        } else if (routers == null) {
+            return "ERR this node has only one group";
+        }
+        return database() == 0 && !collects(Command.of("ping"))
+                ? null
+                : "ERR a group can only be selected in database 0, and outside of a transaction";
     }
 
     private void setPrincipal(ConnectionPrincipal user) {
@@ -453,18 +531,25 @@ public final class ClientSession
     @Override
     public boolean select(int database) {
         ClientChannels current = channelsFor(null);
+        selection.setDatabaseRefused(true);
         if (database != 0 && current.usesShards()) {
             throw new CommandException("ERR SELECT is not allowed in cluster mode");
         }
         Machine machine = current.machine();
         boolean exists = database == 0 || (database > 0 && machine != null && database < machine.databases());
         if (exists) {
+            selection.setDatabaseRefused(false);
             settings = settings.withDatabase(database);
             if (selectedGroup.equals(home.caller().group())) {
                 home.reportDatabase(database, "select");
             }
         }
         return exists;
+    }
+
+    /** Notes that a {@code SELECT} has failed, if only for its syntax or for lack of a permission. */
+    void onSelectFailed(Command select) {
+        selection.setDatabaseRefused(select.count() != 1 || !select.is(0, Integer.toString(database())));
     }
 
     @Override
@@ -504,6 +589,9 @@ public final class ClientSession
         if (user != null) {
             setPrincipal(user.loggedOut());
         }
+        admission.onLogout();
+        selection.setGroupRefused(false);
+        selection.setDatabaseRefused(false);
         channels.reset(settings());
         isInTransaction = false;
     }
@@ -512,6 +600,9 @@ public final class ClientSession
 
     @Override
     public void handled(Command command, long nanos, @Nullable String error) {
+        if (error != null && command.name().equals("select")) {
+            onSelectFailed(command);
+        }
         home.calls().handledByTransport(resolver.lookUp(command), nanos, error, database());
     }
 

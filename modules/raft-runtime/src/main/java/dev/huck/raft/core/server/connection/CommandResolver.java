@@ -70,11 +70,7 @@ final class CommandResolver {
                 return refusal(call, CommandLookup.NOT_FOUND, called, user, isInTransaction);
             }
         }
-        Command meant = lookup.isFound() ? null : asGroupCommand(command);
-        AclScope scope = meant == null
-                ? AclScope.of(spec, command, user.group())
-                : AclScope.of(commands.lookUp(meant).spec(), meant, user.group());
-        String refusal = user.refusal(spec, command, scope, isInTransaction);
+        String refusal = user.refusal(spec, command, scopeOf(command, lookup, spec, user), isInTransaction);
         if (refusal != null || !SessionTag.isTagged(command)) {
             return refusal;
         }
@@ -82,6 +78,21 @@ final class CommandResolver {
         CommandLookup inner = commands.lookUp(carried);
         // A session can't carry a built-in command, so the node refuses that command anyway.
         return inner.isBuiltIn() ? null : refusal(carried, inner, specOf(carried, inner), user, isInTransaction);
+    }
+
+    /** Whether a user may run a command. Records no denial, and does not check a command that this one carries. */
+    boolean mayRun(Command command, ConnectionPrincipal user) {
+        CommandLookup lookup = commands.lookUp(command);
+        CommandSpec spec = specOf(command, lookup);
+        return user.mayRun(spec, command, scopeOf(command, lookup, spec, user));
+    }
+
+    private AclScope scopeOf(
+            Command command, CommandLookup lookup, @Nullable CommandSpec spec, ConnectionPrincipal user) {
+        Command meant = lookup.isFound() ? null : asGroupCommand(command);
+        return meant == null
+                ? AclScope.of(spec, command, user.group())
+                : AclScope.of(commands.lookUp(meant).spec(), meant, user.group());
     }
 
     /** Whether a command only runs the command that follows its first argument, and so needs just that command's rights. */

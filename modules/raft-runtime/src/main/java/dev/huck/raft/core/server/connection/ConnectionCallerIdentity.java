@@ -6,6 +6,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.spi.ClientConnection;
+import dev.huck.raft.core.model.entry.SessionId;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
 import dev.huck.raft.core.platform.logging.AuditLog.Actor;
 import dev.huck.raft.core.server.acl.AclUser;
@@ -41,6 +42,9 @@ public final class ConnectionCallerIdentity implements Caller {
     /** Null until it is needed for the current settings. */
     private @Nullable Actor actor;
 
+    /** Unset until it is needed for the current settings. */
+    private long userHash = SessionId.NO_USER;
+
     /**
      * Creates the caller for one connection.
      *
@@ -68,6 +72,7 @@ public final class ConnectionCallerIdentity implements Caller {
         if (!current.isSame(settings)) {
             settings = current;
             actor = null;
+            userHash = SessionId.NO_USER;
             ConnectionPrincipal user = principal;
             ConnectionPrincipal.Login login = current.login();
             if (user != null && login != null) {
@@ -112,6 +117,15 @@ public final class ConnectionCallerIdentity implements Caller {
         wasInspected = true;
         ConnectionPrincipal user = principal;
         return user == null ? AclUser.DEFAULT : user.displayName();
+    }
+
+    /** Returns the client's user as an exactly-once session records it. */
+    long userHash() {
+        if (userHash == SessionId.NO_USER) {
+            ConnectionPrincipal user = principal;
+            userHash = user == null ? SessionId.DEFAULT_USER : SessionId.hashOf(user.name());
+        }
+        return userHash;
     }
 
     /** Returns the client as the audit log names it. */

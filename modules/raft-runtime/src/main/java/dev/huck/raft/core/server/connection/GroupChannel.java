@@ -15,11 +15,13 @@ import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.model.entry.CommandOrigin;
 import dev.huck.raft.core.model.entry.PartTag;
+import dev.huck.raft.core.model.entry.SessionId;
 import dev.huck.raft.core.model.entry.SessionTag;
 import dev.huck.raft.core.model.group.RedisClusterNode;
 import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
 import dev.huck.raft.core.server.acl.AclScope;
 import dev.huck.raft.core.server.acl.ConnectionPrincipal;
+import dev.huck.raft.core.server.acl.LoginName;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.apply.StateMachineStartup;
 import dev.huck.raft.core.server.machine.CommandPosition;
@@ -29,13 +31,13 @@ import dev.huck.raft.core.server.queue.QueuedClientCommand;
 import dev.huck.raft.core.server.queue.QueuedLocalCommand;
 import dev.huck.raft.core.server.queue.ReplyQueue;
 import dev.huck.raft.core.server.request.ForwardedClient;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +59,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
     private final ClientCallObserver calls;
     private final boolean isExternal;
     private final Predicate<Command> isInTransaction = this::collects;
+    private boolean sessionsHaveOwners;
 
     /**
      * Opens a channel.
@@ -292,19 +295,42 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
         return queuer.isRecognized(command);
     }
 
-    /** Returns the name of the group that a command selects, also in the state machine's own words; otherwise null. */
+    /**
+     * Returns the name of the group that a command selects, also in the state machine's own words; otherwise null. The name is empty
+     * if the command has the wrong number of arguments.
+     */
     public @Nullable String groupSelectedBy(Command command) {
-        Command meant = Objects.requireNonNullElse(resolver.asGroupCommand(command), command);
-        boolean selects =
-                meant.count() == 3 && meant.name().equals("raft") && meant.is(0, "group") && meant.is(1, "use");
-        return selects ? meant.string(2) : null;
+        Command meant = command;
+        if (context.commands().groupCommand(command.name()) != null) {
+            Command translated = resolver.asGroupCommand(command);
+            meant = translated == null ? resolver.asGroupCommand(Command.of(command.name(), "")) : translated;
+        }
+        if (meant == null
+                || meant.count() < 2
+                || !meant.name().equals("raft")
+                || !meant.is(0, "group")
+                || !meant.is(1, "use")) {
+            return null;
+        }
+        return meant.count() == 3 ? meant.string(2) : "";
+    }
+
+    /** Whether a user may select a group, by {@code RAFT GROUP USE} or in the state machine's own words. */
+    boolean maySelect(ConnectionPrincipal user, String group) {
+        return Stream.concat(
+                        Stream.of(Command.of("raft", "group", "use", group)),
+                        context.machine().groupCommands().keySet().stream().map(name -> Command.of(name, group)))
+                .anyMatch(command -> group.equals(groupSelectedBy(command)) && resolver.mayRun(command, user));
     }
 
     /** {@code PING} waits too, because tools take its reply as the sign that the node has started. */
     boolean mustWaitForStartup(Command command) {
         return runner.startup().isStarting()
                 && switch (command.name()) {
-                    case "info", "auth", "hello", "select", "quit" -> false;
+                    case "info", "select", "quit" -> false;
+                    // The node has no other groups yet.
+                    case "auth" -> command.count() == 2 && LoginName.mayNameGroup(command.string(0));
+                    case "hello" -> command.count() > 3 && LoginName.mayNameGroup(command.string(2));
                     case "client" -> command.count() == 0 || !(command.is(0, "setname") || command.is(0, "setinfo"));
                     case "raft" -> command.count() == 0 || !command.is(0, "ready");
                     default -> true;
@@ -329,8 +355,21 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
                     "ERR this command is answered by the node itself: send it outside of the session");
         }
         pipeline.countAs(isExternal ? calls.counterOfCarried(carried) : null);
-        queuer.routeInSession(carried, command);
+        long user = caller.userHash();
+        queuer.routeInSession(carried, user == SessionId.DEFAULT_USER ? command : withUser(command, user));
         requireUntilAnswered(queuer.takeWaiting(), carried);
+    }
+
+    /** Submits a command that opens, closes or otherwise changes a session of the client's user. */
+    public void changeSession(Command command) {
+        write(withUser(command, caller.userHash()));
+    }
+
+    /** The log's newest version counts, because a replica forwards writes while it replays earlier entries. */
+    private Command withUser(Command sessionCommand, long user) {
+        sessionsHaveOwners =
+                sessionsHaveOwners || context.cluster().status().configuration().protocol() >= SessionId.OWNER_PROTOCOL;
+        return sessionsHaveOwners ? SessionId.addUser(sessionCommand, user) : sessionCommand;
     }
 
     /** Whether a {@code RAFT GROUP} command changes neither a group nor the connection's choice of a group. */

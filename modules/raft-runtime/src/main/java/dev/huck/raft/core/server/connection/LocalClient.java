@@ -18,12 +18,14 @@ import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.machine.InternalClient;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -43,6 +45,10 @@ public final class LocalClient implements InternalClient, ForwardingAware, Permi
     private static final Answer CLOSED_BEFORE_REPLY =
             refusal("UNKNOWN the client was closed before the answer; the command may take effect");
 
+    private static final long STARTUP_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private record Submission(Command command, @Nullable ReadOptions options) {}
+
     private final ReentrantLock lock = new ReentrantLock();
     /** The unanswered commands, in order. A thread that removes from this queue holds its monitor. */
     private final Queue<PendingAnswer<?>> pendingAnswers = new ConcurrentLinkedQueue<>();
@@ -50,8 +56,8 @@ public final class LocalClient implements InternalClient, ForwardingAware, Permi
     /** The answers that the sending thread has written, and completes without the lock. Guarded by the lock. */
     private List<PendingAnswer<?>> answeredAtOnce = List.of();
 
-    /** The submissions that wait until the node has started. Guarded by the lock. */
-    private final List<Runnable> awaitingStartup = new ArrayList<>();
+    /** The submissions that wait until the node has started, and knows the users. Guarded by the lock. */
+    private final Queue<Submission> awaitingStartup = new ArrayDeque<>(0);
 
     private final BooleanSupplier isOnNeededThread = this::isOnNeededThread;
     private final String remote;
@@ -226,6 +232,9 @@ public final class LocalClient implements InternalClient, ForwardingAware, Permi
         String number = command.string(0);
         String refusal = number.equals("0") ? null : session.refusal(command);
         String error = refusal == null ? trySelect(number) : refusal;
+        if (error != null) {
+            session.onSelectFailed(command);
+        }
         session.reply(sink -> {
             if (error == null) {
                 sink.ok();
@@ -271,12 +280,14 @@ public final class LocalClient implements InternalClient, ForwardingAware, Permi
             if (closed || !reading || awaitingStartup.size() >= ConnectionBackpressure.MAX_OPERATIONS) {
                 pending.answer = closed ? CLOSED : BUSY;
                 pending.complete(); // The future has no callback yet.
-            } else if (awaitingStartup.isEmpty() && !runner.startup().isStarting()) {
+            } else if (awaitingStartup.isEmpty()
+                    && !runner.startup().isStarting()
+                    && !session.mustWaitForStartup(command)) {
                 pendingAnswers.add(pending);
                 run(command, options);
             } else {
                 pendingAnswers.add(pending);
-                awaitingStartup.add(() -> run(command, options));
+                awaitingStartup.add(new Submission(command, options));
                 if (awaitingStartup.size() == 1) {
                     runner.execute(this::submitAfterStartup);
                 }
@@ -340,10 +351,15 @@ public final class LocalClient implements InternalClient, ForwardingAware, Permi
         List<PendingAnswer<?>> answered;
         lock.lock();
         try {
-            if (!closed) {
-                awaitingStartup.forEach(Runnable::run);
+            while (!closed && !awaitingStartup.isEmpty()) {
+                Submission next = awaitingStartup.element();
+                if (session.mustWaitForStartup(next.command())) {
+                    runner.schedule(STARTUP_POLL_NANOS, this::submitAfterStartup);
+                    break;
+                }
+                run(next.command(), next.options());
+                awaitingStartup.poll();
             }
-            awaitingStartup.clear();
             answered = takeAnsweredAtOnce();
         } finally {
             lock.unlock();

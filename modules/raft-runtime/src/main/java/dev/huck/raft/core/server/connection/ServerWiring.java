@@ -17,6 +17,7 @@ import dev.huck.raft.core.server.acl.ConnectionPrincipal;
 import dev.huck.raft.core.server.apply.ConnectedClients;
 import dev.huck.raft.core.server.apply.EngineAccess;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.apply.UserFreshnessTracker;
 import dev.huck.raft.core.server.machine.InternalClient;
 import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.core.server.machine.ReplicatedClientState;
@@ -84,6 +85,9 @@ public final class ServerWiring implements ConnectedClients {
                 host, engine, snapshots, counters, users, own, pubSub, command -> commands.lookUp(command)
                         .spec());
         this.runner = new StateMachineRunner(state, shared, this);
+        if (inherited == null) {
+            own.trackFreshness(new UserFreshnessTracker(engine.cluster(), runner, users, options));
+        }
         state.observer().reportTo(counters, this::specOf, commands::mayBeAudited, this::monitorScript);
     }
 

@@ -10,6 +10,7 @@ import dev.huck.raft.core.engine.reply.ReplyCodec;
 import dev.huck.raft.core.model.cluster.SessionLimits;
 import dev.huck.raft.core.model.entry.EntryCommandReader;
 import dev.huck.raft.core.model.entry.SchemaAnnouncement;
+import dev.huck.raft.core.model.entry.SessionId;
 import dev.huck.raft.core.model.entry.SessionTag;
 import dev.huck.raft.core.model.entry.SyncedEntries;
 import dev.huck.raft.core.model.group.DirectoryCommands;
@@ -244,7 +245,7 @@ public final class InternalLogCommands {
             } else if (FailedStepCommand.decode(command) != null) {
                 reply.ok(); // The command changes no state; the applier passes it on.
             } else {
-                changeSession(command, state.sessions(), bounds, context.nanos(), reply);
+                changeSession(command, state, context.nanos(), reply);
             }
         } catch (CommandException e) {
             reply.error(ApplicationErrors.message(e));
@@ -337,28 +338,42 @@ public final class InternalLogCommands {
         recorded.error("ERR internal error in the reply (see the log of the node)");
     }
 
-    private static void changeSession(
-            Command command, SessionTable sessions, SessionLimits bounds, long now, Reply reply) {
-        if (isOpen(command)) {
+    private static void changeSession(Command command, ReplicatedState state, long now, Reply reply) {
+        SessionTable sessions = state.sessions();
+        SessionLimits bounds = state.configuration().settings().sessions();
+        boolean hasOwners = state.configuration().protocol() >= SessionId.OWNER_PROTOCOL;
+        if (isSessionCommand(command, "open", 2)) {
             reply.integer(sessions.open(now, bounds));
-        } else if (command.count() == 3 && command.is(0, "session") && command.is(1, "share")) {
-            reply.integer(sessions.open(command.integer(2), now, bounds));
-        } else if (command.count() == 6 && command.is(0, "session") && command.is(1, "skip")) {
+        } else if (hasOwners && isSessionCommand(command, "open", 3)) {
+            reply.integer(sessions.open(new SessionId(now, SessionId.of(command).user()), now, bounds));
+        } else if (isSessionCommand(command, "share", 3)) {
+            reply.integer(sessions.open(idOf(command, hasOwners), now, bounds));
+        } else if (isSessionCommand(command, "skip", 6)) {
+            requireOwner(sessions, idOf(command, hasOwners));
             sessions.skip(SessionTag.parse(command), command.integer(5), bounds);
             reply.ok();
-        } else if (isClose(command)) {
-            reply.integer(sessions.close(command.integer(2), now, bounds) ? 1 : 0);
+        } else if (isSessionCommand(command, "close", 3)) {
+            SessionId id = idOf(command, hasOwners);
+            requireOwner(sessions, id);
+            reply.integer(sessions.close(id.number(), now, bounds) ? 1 : 0);
         } else {
             throw unknown();
         }
     }
 
-    private static boolean isOpen(Command command) {
-        return command.count() == 2 && command.is(0, "session") && command.is(1, "open");
+    private static boolean isSessionCommand(Command command, String name, int arguments) {
+        return command.count() == arguments && command.is(0, "session") && command.is(1, name);
     }
 
-    private static boolean isClose(Command command) {
-        return command.count() == 3 && command.is(0, "session") && command.is(1, "close");
+    private static SessionId idOf(Command command, boolean hasOwners) {
+        return hasOwners ? SessionId.of(command) : new SessionId(command.integer(2), SessionId.NO_USER);
+    }
+
+    private static void requireOwner(SessionTable sessions, SessionId id) {
+        String refusal = sessions.refusal(id);
+        if (refusal != null) {
+            throw new CommandException(refusal);
+        }
     }
 
     /** A client's mistake can't cause this error, because commands are validated before they are proposed. */

@@ -18,25 +18,32 @@ final class ExactlyOnceSession {
     private static final int REPLY_OVERHEAD = 32;
 
     private final long id;
+    private final long owner;
     private final ArrayDeque<byte[]> replies = new ArrayDeque<>();
     private long usedAt;
     private long lastSequence;
     private long replyBytes;
 
-    ExactlyOnceSession(long id, long now) {
+    ExactlyOnceSession(long id, long owner, long now) {
         this.id = id;
+        this.owner = owner;
         this.usedAt = now;
     }
 
     static ExactlyOnceSession of(SessionTableSnapshot.SavedSession row) {
-        ExactlyOnceSession session = new ExactlyOnceSession(row.id(), row.usedAt());
+        ExactlyOnceSession session = new ExactlyOnceSession(row.id(), row.owner(), row.usedAt());
         session.lastSequence = row.last() - row.replies().size();
         row.replies().forEach(session::storeReply);
         return session;
     }
 
     SessionTableSnapshot.SavedSession capture() {
-        return new SessionTableSnapshot.SavedSession(id, usedAt, lastSequence, List.copyOf(replies));
+        return new SessionTableSnapshot.SavedSession(id, owner, usedAt, lastSequence, List.copyOf(replies));
+    }
+
+    /** Returns the hash of the user that has opened the session. */
+    long owner() {
+        return owner;
     }
 
     void touch(long now) {

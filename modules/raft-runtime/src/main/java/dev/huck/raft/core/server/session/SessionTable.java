@@ -2,6 +2,7 @@ package dev.huck.raft.core.server.session;
 
 import dev.huck.raft.core.model.cluster.SessionLimits;
 import dev.huck.raft.core.model.coverage.CoverageMark;
+import dev.huck.raft.core.model.entry.SessionId;
 import dev.huck.raft.core.model.entry.SessionTag;
 import java.io.DataInput;
 import java.io.IOException;
@@ -56,25 +57,36 @@ public final class SessionTable {
     private static final ExecuteCommand RUN = new ExecuteCommand();
 
     /**
-     * Opens a session, and evicts the least recently used sessions if a limit is exceeded.
+     * Opens a session without an owner, and evicts the least recently used sessions if a limit is exceeded.
      *
      * @param now the command's replicated time, which is unique in the cluster and becomes the session's id
      * @param limits the session limits in force for this command
      * @return the new session's id
      */
     public long open(long now, SessionLimits limits) {
-        return open(now, now, limits);
+        return open(new SessionId(now, SessionId.NO_USER), now, limits);
     }
 
-    /** Opens a session with the given id, which it has in all shards, unless that session is open. Returns the id. */
-    public long open(long id, long now, SessionLimits limits) {
+    /** Opens a session with the given id and owner, unless that session is open. Returns the id's number. */
+    public long open(SessionId id, long now, SessionLimits limits) {
         expire(now, limits);
-        ExactlyOnceSession opened = new ExactlyOnceSession(id, now);
-        if (sessions.putIfAbsent(id, opened) == null) {
+        ExactlyOnceSession opened = new ExactlyOnceSession(id.number(), id.user(), now);
+        if (sessions.putIfAbsent(id.number(), opened) == null) {
             bytes += opened.cost();
         }
         evict(limits);
-        return id;
+        return id.number();
+    }
+
+    /**
+     * Returns the error for a session that belongs to another user; otherwise null. The text counts as the command's result, so never
+     * change it.
+     */
+    public @Nullable String refusal(SessionId id) {
+        ExactlyOnceSession session = sessions.get(id.number());
+        return session == null || id.isUserOf(session.owner())
+                ? null
+                : "NOPERM session " + id.number() + " belongs to another user; nothing was done";
     }
 
     /**
@@ -103,6 +115,10 @@ public final class SessionTable {
      */
     public SessionVerdict admit(SessionTag tag, long now, SessionLimits limits) {
         expire(now, limits);
+        String refusal = refusal(tag.id());
+        if (refusal != null) {
+            return new RejectCommand(refusal);
+        }
         ExactlyOnceSession session = sessions.remove(tag.session());
         if (session == null) {
             return new RejectCommand("NOSESSION session " + tag.session()

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.server.session;
 
+import dev.huck.raft.core.model.entry.SessionId;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -15,21 +16,29 @@ import java.util.List;
 public record SessionTableSnapshot(List<SavedSession> rows) {
     private static final byte FORMAT = 1;
 
+    /** The format in which a session's owner (8) follows its id. Used only if a session has an owner. */
+    private static final byte FORMAT_WITH_OWNERS = 'O';
+
     /**
      * The stored form of one session.
      *
+     * @param owner see {@link SessionId#user}
      * @param usedAt the replicated time of the session's last command
      * @param last the sequence number of the session's last command
      * @param replies the stored replies, in order, ending with the reply to the last command
      */
-    public record SavedSession(long id, long usedAt, long last, List<byte[]> replies) {}
+    public record SavedSession(long id, long owner, long usedAt, long last, List<byte[]> replies) {}
 
     /** Writes the sessions in the snapshot format. */
     public void writeTo(DataOutput out) throws IOException {
-        out.writeByte(FORMAT);
+        boolean hasOwners = rows.stream().anyMatch(row -> row.owner != SessionId.NO_USER);
+        out.writeByte(hasOwners ? FORMAT_WITH_OWNERS : FORMAT);
         out.writeInt(rows.size());
         for (SavedSession row : rows) {
             out.writeLong(row.id);
+            if (hasOwners) {
+                out.writeLong(row.owner);
+            }
             out.writeLong(row.usedAt);
             out.writeLong(row.last);
             out.writeInt(row.replies.size());
@@ -41,12 +50,13 @@ public record SessionTableSnapshot(List<SavedSession> rows) {
     }
 
     static SessionTableSnapshot read(byte format, DataInput in) throws IOException {
-        if (format != FORMAT) {
+        if (format != FORMAT && format != FORMAT_WITH_OWNERS) {
             throw new IOException("client sessions have format " + format + ", written by a newer version of Huck");
         }
         List<SavedSession> rows = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
             long id = in.readLong();
+            long owner = format == FORMAT ? SessionId.NO_USER : in.readLong();
             long usedAt = in.readLong();
             long last = in.readLong();
             List<byte[]> replies = new ArrayList<>();
@@ -55,7 +65,7 @@ public record SessionTableSnapshot(List<SavedSession> rows) {
                 in.readFully(reply);
                 replies.add(reply);
             }
-            rows.add(new SavedSession(id, usedAt, last, replies));
+            rows.add(new SavedSession(id, owner, usedAt, last, replies));
         }
         return new SessionTableSnapshot(rows);
     }

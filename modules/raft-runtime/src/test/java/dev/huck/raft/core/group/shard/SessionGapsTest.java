@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.core.model.cluster.SessionLimits;
+import dev.huck.raft.core.model.entry.SessionId;
 import dev.huck.raft.core.model.entry.SessionTag;
 import dev.huck.raft.core.server.session.SessionTable;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ class SessionGapsTest {
             List<Integer> shardOf = random.ints(13, 0, 3).boxed().toList();
             List<SessionTable> shards =
                     Stream.generate(SessionTable::new).limit(3).toList();
-            shards.forEach(shard -> shard.open(7, 0, LIMITS));
+            shards.forEach(shard -> shard.open(new SessionId(7, SessionId.NO_USER), 0, LIMITS));
             List<Long> executed = new ArrayList<>();
             TreeSet<Long> unanswered =
                     new TreeSet<>(LongStream.rangeClosed(1, 12).boxed().toList());

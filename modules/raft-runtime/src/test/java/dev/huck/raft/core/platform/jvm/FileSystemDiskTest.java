@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.huck.raft.api.HuckException.StartFailed;
+import dev.huck.raft.api.spi.LogDirectory;
 import dev.huck.raft.core.platform.env.Disk;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @SuppressWarnings("try") // some resources only need to be open, and are not used
@@ -51,6 +53,36 @@ class FileSystemDiskTest {
         assertEquals("rw-------", permissions("LOCK"));
         assertEquals("rwx------", permissions("snapshots"));
         assertEquals("rw-------", permissions("snapshots/one"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"rwxr-xr-x, rwx------", "rwxrwxrwx, rwxrwxrwx"})
+    void existingDirectoryIsClosedToOtherUsers(String before, String after) throws IOException {
+        assumeTrue(folder.getFileSystem().supportedFileAttributeViews().contains("posix"));
+        Path elsewhere = Files.createDirectories(folder.resolve("other-disk"));
+        Files.createDirectories(directory.resolve("state"));
+        Files.createSymbolicLink(directory.resolve("log"), elsewhere);
+        Files.writeString(directory.resolve("users.acl"), "user shop");
+        Files.writeString(directory.resolve(".profile"), "");
+        for (String name : List.of("state", "log", "users.acl", ".profile")) {
+            Files.setPosixFilePermissions(directory.resolve(name), PosixFilePermissions.fromString("rwxr-xr-x"));
+        }
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString(before));
+
+        new FileSystemDisk(directory).close();
+
+        assertEquals(after, permissions(""));
+        for (String name : List.of("state", "log", "users.acl")) {
+            assertEquals("rwx------", permissions(name), name);
+        }
+        assertEquals("rwxr-xr-x", permissions(".profile"));
+    }
+
+    @Test
+    void folderOfALogStoreIsAccessibleOnlyToTheOwner() throws IOException {
+        assumeTrue(folder.getFileSystem().supportedFileAttributeViews().contains("posix"));
+        LogDirectory.make(directory.resolve("log"));
+        assertEquals("rwx------", permissions("log"));
     }
 
     @Test

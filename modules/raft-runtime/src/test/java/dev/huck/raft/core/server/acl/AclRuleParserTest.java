@@ -186,7 +186,7 @@ class AclRuleParserTest {
         String error = assertThrows(
                         AclRuleException.class,
                         () -> AclFileFormat.read(
-                                "users.acl", "user a on\nuser b on +nix\n# comment\nuser a off\nuser c (+get\n", KNOWN))
+                                "users.acl", "user a on\nuser b on +nix\nb on\nuser a off\nuser c (+get\n", KNOWN))
                 .getMessage();
         assertTrue(error.contains("users.acl:2: ") && error.contains("'+nix': Unknown command"), error);
         assertTrue(error.contains("users.acl:3 should start with user keyword"), error);
@@ -225,5 +225,16 @@ class AclRuleParserTest {
 
     private static AclUserTable read(String text) throws AclRuleException {
         return AclFileFormat.read("users.acl", text, KNOWN);
+    }
+
+    @Test
+    void fileMayHaveCommentsAsPeopleTypeThem() throws AclRuleException {
+        String hash = "#" + "ab".repeat(32);
+        AclUserTable clean = AclFileFormat.read("users.acl", "user a on >p#w ~x +get\nuser b on " + hash + "\n", KNOWN);
+        String typed =
+                "\uFEFF# the shop, \u00C5rhus\r\n\r\n  #user old on\r\nuser a on >p#w ~x +get  # since May\r\n\t\r\nUSER\tb on "
+                        + hash + " #";
+        assertEquals(clean, AclFileFormat.read("users.acl", Latin1Strings.of(typed), KNOWN));
+        assertThrows(AclRuleException.class, () -> AclFileFormat.read("users.acl", "# user a on\n", KNOWN));
     }
 }

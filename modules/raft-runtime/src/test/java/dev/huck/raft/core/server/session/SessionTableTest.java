@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.core.model.cluster.SessionLimits;
+import dev.huck.raft.core.model.entry.SessionId;
 import dev.huck.raft.core.model.entry.SessionTag;
 import dev.huck.raft.core.server.machine.ReplicatedClientState;
 import dev.huck.raft.core.server.session.SessionTable.ExecuteCommand;
@@ -205,5 +206,28 @@ class SessionTableTest {
                 IOException.class,
                 () -> ReplicatedClientState.read(new DataInputStream(new ByteArrayInputStream(newer))));
         assertTrue(String.valueOf(e.getMessage()).contains("format 9"));
+    }
+
+    @Test
+    void sessionKeepsItsOwnerInASnapshotAndAnOlderSessionHasNone() throws IOException {
+        long shop = SessionId.hashOf("shop");
+        long other = SessionId.hashOf("other");
+        table.open(1, SessionLimits.DEFAULT);
+        assertEquals(1, snapshot()[0], "without owners, the format is that of 1.0.0");
+        table.open(new SessionId(2, shop), 2, SessionLimits.DEFAULT);
+
+        DataInputStream in = new DataInputStream(new ByteArrayInputStream(snapshot()));
+        SessionTable restored = SessionTable.read(in.readByte(), in);
+
+        assertEquals("ran", send(restored, new SessionTag(1, 1, 1, other), 3, SessionLimits.DEFAULT));
+        assertEquals("NOPERM", send(restored, new SessionTag(2, 1, 1, other), 3, SessionLimits.DEFAULT));
+        assertEquals("NOPERM", send(restored, tag(2, 1, 1), 3, SessionLimits.DEFAULT));
+        assertEquals("ran", send(restored, new SessionTag(2, 1, 1, shop), 3, SessionLimits.DEFAULT));
+    }
+
+    private byte[] snapshot() throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        table.capture().writeTo(new DataOutputStream(bytes));
+        return bytes.toByteArray();
     }
 }

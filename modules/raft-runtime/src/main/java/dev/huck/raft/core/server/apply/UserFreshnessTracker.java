@@ -1,0 +1,65 @@
+package dev.huck.raft.core.server.apply;
+
+import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.engine.EngineStatus;
+import dev.huck.raft.core.server.acl.AuthenticationUserTable;
+import dev.huck.raft.core.server.acl.UserFreshness;
+import dev.huck.raft.core.server.acl.UserFreshnessSource;
+import java.util.concurrent.TimeUnit;
+
+/** Tells how well a node that has just started knows the cluster's users. Thread-safe. */
+public final class UserFreshnessTracker implements UserFreshnessSource {
+    private final ClusterAdmin cluster;
+    private final StateMachineRunner runner;
+    private final AuthenticationUserTable users;
+    /** How long after its start the node expects to hear from a leader. */
+    private final long leaderWaitNanos;
+
+    private final Options options;
+
+    private volatile boolean isCurrent;
+
+    public UserFreshnessTracker(
+            ClusterAdmin cluster, StateMachineRunner runner, AuthenticationUserTable users, Options options) {
+        this.cluster = cluster;
+        this.runner = runner;
+        this.users = users;
+        this.options = options;
+        this.leaderWaitNanos = Math.max(
+                TimeUnit.NANOSECONDS.convert(options.leaderPatience()),
+                options.electionTimeoutMax().toNanos());
+    }
+
+    @Override
+    public UserFreshness get() {
+        if (isCurrent) {
+            return UserFreshness.CURRENT;
+        }
+        if (runner.startup().isStarting()) {
+            return UserFreshness.UNKNOWN;
+        }
+        EngineStatus engine = cluster.engineStatus();
+        if (runner.appliedIndex() >= engine.catchUpIndex()) {
+            users.endPreview();
+            isCurrent = true;
+            return UserFreshness.CURRENT;
+        }
+        NodeStatus status = cluster.status();
+        // The log of a node that is joining, or that has lost entries, may lack a password of any age.
+        boolean hasWholeLog = engine.recovering().equals("no")
+                && status.members().stream().anyMatch(member -> member.storeId() == status.storeId());
+        boolean cannotCatchUp = runner.outOfServiceError() != null
+                || (status.leader().isEmpty() && runner.startup().nanosSinceStart() > leaderWaitNanos);
+        return hasWholeLog && cannotCatchUp ? UserFreshness.AS_OF_OWN_LOG : UserFreshness.UNKNOWN;
+    }
+
+    /** Without a leader, a command waits until after a member has fallen back on its own log. */
+    @Override
+    public long waitNanos() {
+        boolean hasLeader =
+                !runner.startup().isStarting() && cluster.status().leader().isPresent();
+        return leaderWaitNanos + (hasLeader ? options.requestTimeout() : options.heartbeat()).toNanos();
+    }
+}
