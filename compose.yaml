@@ -12,6 +12,8 @@ x-node: &node
   command: [--join, "huck:7481", --expect, "3", --standalone, --insecure]
   restart: unless-stopped
   stop_grace_period: 150s
+  cap_drop: [ALL]
+  security_opt: ["no-new-privileges:true"]
   networks:
     default:
       aliases: [huck]

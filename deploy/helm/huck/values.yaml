@@ -33,6 +33,7 @@ resources:
 
 passwords:
   # A secret with the keys "auth" and "peers", and "peers-before" while the peer secret changes. By default, the release's name.
+  # The key "metrics" is the password of Prometheus.
   secret: ""
 
 tls:
@@ -62,7 +63,8 @@ prometheus:
   # Creates a PodMonitor for the Prometheus Operator, with these labels.
   podMonitor: false
   labels: {}
-  # A secret with the keys "username" and "password". By default, the user "default" and its password.
+  # A secret with the keys "username" and "password". By default, the chart creates the user "huck-metrics",
+  # who may only run INFO.
   secret: ""
 
 # The nodes' service account has the release's name. Clouds grant access to a bucket by its annotations.

@@ -6,6 +6,11 @@
 {{ (.Values.passwords).secret | default .Release.Name }}
 {{- end }}
 
+{{/* Not empty if the job creates the user of the PodMonitor. */}}
+{{- define "huck.createsMetricsUser" -}}
+{{ if and (.Values.prometheus).podMonitor (not (.Values.prometheus).secret) }}true{{ end }}
+{{- end }}
+
 {{/* The settings that the pods of the nodes and of the job share. */}}
 {{- define "huck.pod" -}}
 # Otherwise a service named huck-… would set variables that a node takes for its options.

@@ -32,6 +32,9 @@
   {{- if not (and $keys.auth $keys.peers) }}
     {{- fail (printf "create the secret %s with the keys auth and peers, or name another in passwords.secret" $secret) }}
   {{- end }}
+  {{- if and (include "huck.createsMetricsUser" .) (has ($keys.metrics | default "") (list "" $keys.auth $keys.peers)) }}
+    {{- fail (printf "add the key metrics to the secret %s, with a password that only Prometheus uses" $secret) }}
+  {{- end }}
 {{- end }}
 {{- with lookup "v1" "PersistentVolumeClaim" $namespace (printf "data-%s-0" $name) }}
   {{- /* The claims of the former manifest have no annotation. */}}

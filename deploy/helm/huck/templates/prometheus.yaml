@@ -19,7 +19,7 @@ spec:
         password: {name: {{ quote . }}, key: password}
         {{- else }}
         username: {name: {{ $name }}-metrics-user, key: username}
-        password: {name: {{ include "huck.passwords" . | quote }}, key: auth}
+        password: {name: {{ include "huck.passwords" . | quote }}, key: metrics}
         {{- end }}
       {{- with (.Values.tls).secret }}
       scheme: https
@@ -33,6 +33,6 @@ spec:
 apiVersion: v1
 kind: Secret
 metadata: {name: {{ $name }}-metrics-user}
-data: {username: {{ b64enc "default" }}}
+data: {username: {{ b64enc "huck-metrics" }}}
 {{- end }}
 {{- end }}

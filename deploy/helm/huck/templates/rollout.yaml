@@ -1,4 +1,13 @@
 {{- $name := printf "%s-rollout" .Release.Name }}
+{{- /* A role can't name objects by a prefix. The spare names cover pods that "kubectl scale" has added. */}}
+{{- $pods := list }}
+{{- $claims := list }}
+{{- range until (add .Values.nodes 100 | int) }}
+  {{- $pods = append $pods (printf "%s-%d" $.Release.Name .) }}
+  {{- if ge . 3 }}
+    {{- $claims = append $claims (printf "data-%s-%d" $.Release.Name .) }}
+  {{- end }}
+{{- end }}
 apiVersion: v1
 kind: ServiceAccount
 metadata: {name: {{ $name }}}
@@ -9,8 +18,11 @@ metadata: {name: {{ $name }}}
 rules:
   - {apiGroups: [apps], resources: [statefulsets], resourceNames: [{{ .Release.Name }}], verbs: [get, list]}
   - {apiGroups: [apps], resources: [statefulsets/scale], resourceNames: [{{ .Release.Name }}], verbs: [patch]}
-  - {apiGroups: [""], resources: [pods, persistentvolumeclaims], verbs: [list, delete]}
-  - {apiGroups: [""], resources: [pods/eviction], verbs: [create]}
+  - {apiGroups: [""], resources: [pods, persistentvolumeclaims], verbs: [list]}
+  - {apiGroups: [""], resources: [pods], verbs: [delete], resourceNames: {{ toJson $pods }}}
+  - {apiGroups: [""], resources: [pods/eviction], verbs: [create], resourceNames: {{ toJson $pods }}}
+  # A cluster keeps at least three nodes, so the job never deletes their claims.
+  - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [delete], resourceNames: {{ toJson $claims }}}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -40,6 +52,9 @@ spec:
           command: [/opt/huck/bin/huck-rollout, {{ $step }}, {{ $.Release.Name }}, "{{ $.Values.nodes }}"]
           env:
             - {name: REDISCLI_AUTH, valueFrom: {secretKeyRef: {name: {{ include "huck.passwords" $ | quote }}, key: auth}}}
+            {{- if and (eq $step "update") (include "huck.createsMetricsUser" $) }}
+            - {name: METRICS_PASSWORD, valueFrom: {secretKeyRef: {name: {{ include "huck.passwords" $ | quote }}, key: metrics}}}
+            {{- end }}
             {{- if ($.Values.tls).secret }}
             - {name: CA_FILE, value: /tls/ca.crt}
             {{- end }}

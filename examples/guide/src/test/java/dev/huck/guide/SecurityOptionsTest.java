@@ -97,8 +97,17 @@ public class SecurityOptionsTest {
     }
 
     @Test
+    void withoutAPeerSecretThePasswordOfDefaultCannotBeSetLater() throws IOException {
+        try (Node node = open(options("socket"));
+                RespClient client = new RespClient(node.address())) {
+            assertError("does not ask peers for a password", client.call("acl", "setuser", "default", ">open"));
+            assertError("does not ask peers for a password", client.call("acl", "load"));
+        }
+    }
+
+    @Test
     void theEngineLogsUsersInAndChecksTheirRights() throws IOException, InterruptedException {
-        try (Node node = open(options("socket").password("open"));
+        try (Node node = open(options("socket").password("open").peerSecret("the secret of the nodes"));
                 RespClient client = new RespClient(node.address())) {
             node.awaitLeader(Duration.ofSeconds(30));
             assertError("NOAUTH", client.call("add", "chair", 1));

@@ -69,11 +69,7 @@ final class RedisConfiguration {
             errors.collect(() -> RedisDirectiveTable.requireSupported(directive));
         }
         take("bind", this::bind);
-        take("requirepass", line -> {
-            if (!line.value().isEmpty()) {
-                set(Setting.AUTH, line, line.value());
-            }
-        });
+        take("requirepass", line -> set(Setting.AUTH, line, line.value()));
         take("user default", this::defaultUser);
         take("timeout", line -> set(Setting.IDLE_TIMEOUT, line, number(line) + "s"));
         take("maxclients", line -> set(Setting.MAX_CONNECTIONS, line, line.value()));

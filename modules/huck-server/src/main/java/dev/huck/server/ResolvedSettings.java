@@ -51,11 +51,11 @@ record ResolvedSettings(
         Map<String, SettingValue> found = new LinkedHashMap<>();
         for (String name : syntax.names()) {
             String variable = variable(name);
-            String value = environment.getOrDefault(variable, "");
+            String value = environment.get(variable);
             boolean secret = syntax.isSecret(name);
             if (options.containsKey(name)) {
                 found.put(name, options.remove(name));
-            } else if (!value.isBlank()) {
+            } else if (value != null && (!value.isBlank() || secret || Setting.isProtection(name))) {
                 found.put(
                         name,
                         new SettingValue(variable, secret ? value : value.strip(), SettingSource.ENVIRONMENT, secret));
@@ -75,6 +75,13 @@ record ResolvedSettings(
                 : new ConfigurationFile(syntax, mistakes);
         read.settings().forEach(found::putIfAbsent);
         found.values().forEach(value -> mistakes.collect(() -> requireDecodable(value)));
+        // An empty value usually comes from a variable that was not set, and must not switch a protection off.
+        new LinkedHashMap<>(found).forEach((name, value) -> {
+            if ((syntax.isSecret(name) || Setting.isProtection(name)) && value.value().isBlank()) {
+                mistakes.add(new UsageException(value.name() + " is empty; give it a value, or leave it out"));
+                found.remove(name);
+            }
+        });
         mistakes.collect(() -> FlagAlias.resolve(found));
         return new ResolvedSettings(found, actions, visibleSecrets, read.redis());
     }

@@ -177,6 +177,11 @@ enum Setting {
         return setting != null && setting.label.matches("path|file|directory");
     }
 
+    /** Whether the setting is a secret or a TLS file, or names a file that may hold one. */
+    static boolean isProtection(String longName) {
+        return named(longName) != null && longName.matches("config|(auth|peer-secret|tls)(-.*)?");
+    }
+
     String help() {
         return help;
     }

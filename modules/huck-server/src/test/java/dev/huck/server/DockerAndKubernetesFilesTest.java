@@ -2,6 +2,7 @@ package dev.huck.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -19,6 +20,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Tag;
@@ -88,6 +90,7 @@ class DockerAndKubernetesFilesTest {
             assertTrue(settings.contains("\nexpect 3 "), settings);
             assertTrue(settings.contains("\nadvertise " + service.getKey() + ":7481 "), settings);
             assertEquals(List.of(service.getKey() + ":/data"), node.get("volumes"));
+            assertEquals(List.of("ALL"), node.get("cap_drop"));
             assertTrue(map(file.get("volumes")).containsKey(service.getKey()));
             assertTrue(
                     String.valueOf(node.get("ports")).startsWith("[127.0.0.1:"), "open to others without a password");
@@ -223,12 +226,29 @@ class DockerAndKubernetesFilesTest {
     }
 
     @Test
-    void podMonitorUsesTlsAndThePassword() throws IOException {
+    void podMonitorUsesTlsAndAUserOfItsOwn() throws IOException {
         Object endpoint =
                 at(rendered("PodMonitor", "prometheus.podMonitor=true,tls.secret=tls"), "spec.podMetricsEndpoints.0");
         assertEquals("https", at(endpoint, "scheme"));
         assertEquals("db-0.db.shop.svc", at(endpoint, "tlsConfig.serverName"));
-        assertEquals(Map.of("name", "db", "key", "auth"), at(endpoint, "basicAuth.password"));
+        assertEquals(Map.of("name", "db", "key", "metrics"), at(endpoint, "basicAuth.password"));
+        assertTrue(helmTemplate("prometheus.podMonitor=true", 0).contains("METRICS_PASSWORD"));
+        assertFalse(helmTemplate("prometheus.podMonitor=true,prometheus.secret=own", 0).contains("METRICS_PASSWORD"));
+    }
+
+    @Test
+    void jobMayChangeOnlyTheObjectsOfItsRelease() throws IOException {
+        Map<String, List<Object>> names = new TreeMap<>();
+        for (Object rule : list(at(rendered("Role", "nodes=5"), "rules"))) {
+            if (!List.of("get", "list").containsAll(list(at(rule, "verbs")))) {
+                list(at(rule, "resources")).forEach(kind -> names.put((String) kind, list(at(rule, "resourceNames"))));
+            }
+        }
+        List<String> pods = IntStream.range(0, 105).mapToObj(i -> "db-" + i).toList();
+        List<String> claims = pods.stream().skip(3).map(pod -> "data-" + pod).toList();
+        assertEquals(
+                Map.of("statefulsets/scale", List.of("db"), "pods", pods, "pods/eviction", pods, "persistentvolumeclaims", claims),
+                names);
     }
 
     @ParameterizedTest

@@ -71,7 +71,6 @@ class RedisConfigurationTest {
                 "requirepass \"a \\\"b\\\" \\\\ \\x41\\xc3\\xa9\"|a \"b\" \\ A\u00e9",
                 "requirepass 'it\\'s \\n'|it's \\n",
                 "requirepass old;requirepass new|new",
-                "requirepass old;requirepass \"\"|",
                 "user default on nopass sanitize-payload ~* &* +@all|",
                 "user default on >secret allkeys allchannels allcommands|secret",
                 "requirepass secret;user default on #" + HASH + " ~* &* +@all|secret",

@@ -265,6 +265,29 @@ class ServerSettingsTest {
                         .redirect());
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "auth", "auth-file", "peer-secret", "peer-secret-file", "peer-secret-before", "peer-secret-before-file", "tls-cert", "tls-key",
+        "tls-ca", "tls-keystore", "tls-keystore-password", "tls-truststore", "tls-truststore-password-file"
+    })
+    void emptySecretOrTlsFileIsRefusedFromEverySource(String name, @TempDir Path folder) throws IOException {
+        String isEmpty = " is empty; give it a value, or leave it out";
+        String variable = ResolvedSettings.variable(name);
+        assertEquals(variable + isEmpty, refusal("", Map.of(variable, "")));
+        assertEquals(variable + isEmpty, refusal("", Map.of(variable, " \n")));
+        assertEquals("--" + name + isEmpty, refusal("--" + name + "="));
+        Path file = Files.writeString(folder.resolve("huck.conf"), name + " ' '");
+        assertEquals(file + ":1: " + name + isEmpty, refusal("--config " + file));
+    }
+
+    @Test
+    void emptySecretIsRefusedFromTheLauncherAndFromRedisFiles(@TempDir Path folder) throws IOException {
+        assertEquals("--auth is empty; give it a value, or leave it out", refusal("", Map.of("HUCK_ARGUMENT_AUTH", "")));
+        Path file = Files.writeString(folder.resolve("redis.conf"), "requirepass \"\"");
+        assertEquals(file + ":1: requirepass is empty; give it a value, or leave it out", refusal("--config " + file));
+        assertEquals("HUCK_CONFIG '': a path is needed", refusal("", Map.of("HUCK_CONFIG", "")));
+    }
+
     @Test
     void secretsCanBeReadFromFiles(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("secret"), "\uFEFFdrei Wörter hier \r\n");

@@ -120,7 +120,7 @@ final class HuckProperties {
                 .ifPresent(value -> ReflectionUtils.invokeMethod(setter, options, value)));
     }
 
-    /** Returns a property's value. An empty value counts as unset, except for a secret, which must not vanish by accident. */
+    /** Returns a property's value. An empty value counts as unset, except for a secret or a TLS file, which must not vanish by accident. */
     Optional<String> text(String name) {
         String text = name.equals(CLIENT_NODES) || name.equals(NODE + "join")
                 ? String.join(
@@ -130,7 +130,10 @@ final class HuckProperties {
             // Spring would pass the placeholder on, and "${PASSWORD}" would be the password.
             throw invalid(name, "it has a placeholder whose variable is not set");
         }
-        boolean isSecret = name.endsWith("password") || name.endsWith("secret");
+        if (text != null && text.isBlank() && name.startsWith(NODE + "tls-")) {
+            throw invalid(name, "it must not be empty");
+        }
+        boolean isSecret = name.endsWith("password") || name.contains("secret");
         return Optional.ofNullable(text).filter(value -> isSecret || !value.isBlank());
     }
 

@@ -137,6 +137,9 @@ class HuckPropertiesTest {
         "huck.node.expect,three,huck.node.expect is invalid",
         "huck.node.max-command-bytes,4097MB,max-command-bytes is invalid",
         "huck.node.password,${NO_SUCH_VARIABLE},placeholder",
+        "huck.node.peer-secret-before,'',must not be empty",
+        "huck.node.tls-cert,'',must not be empty",
+        "huck.node.password,' ',must not be empty",
         "huck.node.password,'',must not be empty"
     })
     void mistakeIsRefused(String name, String value, String message) {

@@ -1529,8 +1529,9 @@ public final class Options {
                     "standalone must be off unless redirect is forward: a single Redis master never redirects");
             check(!leaderPatience.isNegative(), "leaderPatience must not be negative");
             checkTls();
-            check(password == null || !password.isEmpty(), "password must not be empty");
-            check(peerSecret == null || !peerSecret.isEmpty(), "peerSecret must not be empty");
+            check(password == null || !password.isBlank(), "password must not be empty");
+            check(peerSecret == null || !peerSecret.isBlank(), "peerSecret must not be empty");
+            check(peerSecretBefore == null || !peerSecretBefore.isBlank(), "peerSecretBefore must not be empty");
             check(peerSecretBefore == null || peerSecret != null, "peerSecretBefore needs peerSecret as well");
             check(
                     join == null || expect != 0 || !join.equals(advertise == null ? address : advertise),

@@ -1,5 +1,9 @@
 package dev.huck.transport.redcon;
 
+import dev.huck.raft.api.internal.PeerCredential;
+import dev.huck.raft.api.internal.PeerCredential.InboundLink;
+import dev.huck.raft.api.internal.PeerCredential.Refusal;
+import dev.huck.raft.api.internal.PeerPasswords;
 import dev.huck.transport.redcon.ConnectionLimiter.ConnectionSlot;
 import dev.huck.transport.redcon.client.ClientRegistry;
 import dev.huck.transport.redcon.io.ClientSocket;
@@ -20,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * Decides whether to admit a connection that has sent a peer's greeting. A refusal is sent as a line of text that the
  * other side can log.
  */
-record PeerAdmission(ConnectionHandlerFactory handlers, ConnectionSlot slot, SocketChannel channel) {
+record PeerAdmission(ConnectionHandlerFactory handlers, ConnectionSlot slot, SocketChannel channel) implements InboundLink {
     private static final Logger log = LoggerFactory.getLogger(PeerAdmission.class);
 
     /**
@@ -32,20 +36,53 @@ record PeerAdmission(ConnectionHandlerFactory handlers, ConnectionSlot slot, Soc
     @Nullable
     ChannelInboundHandler admit(int version) {
         PeerSecret secret = handlers.handshake().secret();
+        PeerCredential credential = handlers.handshake().credential(version);
         if (handlers.handshake().tls() != null && !TlsManager.hasPeerCertificate(channel)) {
             refuse("a node needs a certificate that this one trusts (--tls-cert, --tls-ca)");
-        } else if (version == PeerProtocol.AUTHENTICATED_VERSION && secret != null) {
-            return new InboundPeerHandshake(secret, handlers.handshake().self(), this::takePeerSlot, this::refuse);
+        } else if (credential != null) {
+            return new InboundPeerHandshake(credential, this, handlers.handshake().self(), this::takePeerSlot, this::refuse);
         } else if (version == PeerProtocol.AUTHENTICATED_VERSION) {
             refuse("this node has no secret for peers (--peer-secret)");
-        } else if (version != PeerProtocol.VERSION) {
+        } else if (version != PeerProtocol.VERSION && version != PeerProtocol.PASSWORD_VERSION) {
             refuse("a peer uses version " + version + " of the link, which this node doesn't support");
         } else if (secret != null && secret.isRequired()) {
             refuse("a peer has to prove the peers' secret (--peer-secret)");
+        } else if (version == PeerProtocol.PASSWORD_VERSION) {
+            refuse("this node takes no password from peers; give all nodes the same options for TLS");
         } else {
-            return takePeerSlot();
+            return admitWithoutProof();
         }
         return null;
+    }
+
+    private @Nullable ChannelInboundHandler admitWithoutProof() {
+        PeerPasswords passwords = handlers.handshake().passwords();
+        try {
+            if (passwords != null) {
+                passwords.admitWithoutProof(this);
+            }
+            return takePeerSlot();
+        } catch (Refusal e) {
+            refuse(e.why());
+            return null;
+        }
+    }
+
+    @Override
+    public String host() {
+        return ClientSocket.formatAddress(channel.remoteAddress()).replaceFirst(":\\d+$", "");
+    }
+
+    @Override
+    public boolean isOpen() {
+        return channel.isOpen();
+    }
+
+    @Override
+    public void close() {
+        if (channel.isOpen()) {
+            channel.close();
+        }
     }
 
     /**
@@ -66,7 +103,7 @@ record PeerAdmission(ConnectionHandlerFactory handlers, ConnectionSlot slot, Soc
      */
     void refuse(String why) {
         String remote = ClientSocket.formatAddress(channel.remoteAddress());
-        if (handlers.refusalLog().shouldLog(remote.replaceFirst(":\\d+$", " ") + why)) {
+        if (handlers.refusalLog().shouldLog(host() + " " + why)) {
             log.warn("refusing {}: {}", remote, why);
         }
         LingeringClose.sendAndClose(channel, Unpooled.copiedBuffer("-ERR " + why + "\r\n", StandardCharsets.UTF_8));

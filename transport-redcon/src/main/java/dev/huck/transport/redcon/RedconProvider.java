@@ -2,6 +2,7 @@ package dev.huck.transport.redcon;
 
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.internal.PeerPasswords;
 import dev.huck.raft.api.spi.SecurityOption;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.api.spi.TransportProvider;
@@ -11,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Provides the transport "redcon": RESP and peer links on one port, over Netty. */
-public final class RedconProvider implements TransportProvider {
+public final class RedconProvider implements TransportProvider, PeerPasswords.CarrierProvider {
 
     /** Called by {@link java.util.ServiceLoader}. */
     public RedconProvider() {}

@@ -6,6 +6,7 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.api.internal.NumberSetting;
+import dev.huck.raft.api.internal.PeerPasswords;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.api.spi.Lane;
 import dev.huck.raft.api.spi.LiveSetting;
@@ -65,7 +66,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** The Netty transport: one port that accepts clients and peers, and outgoing links to other nodes. */
-final class RedconTransport implements Transport {
+final class RedconTransport implements Transport, PeerPasswords.Carrier {
     private static final int BACKLOG = 1024;
     private static final long CLOSE_TIMEOUT_MILLIS = 1000;
 
@@ -119,6 +120,7 @@ final class RedconTransport implements Transport {
     private final String address;
     final @Nullable TlsManager tls;
     private final @Nullable PeerSecret secret;
+    private volatile @Nullable PeerPasswords passwords;
 
     /**
      * The host name from which each peer address was resolved, because certificates are usually issued for names rather
@@ -233,11 +235,23 @@ final class RedconTransport implements Transport {
     }
 
     @Override
+    public void use(PeerPasswords passwords) {
+        this.passwords = passwords;
+    }
+
+    @Override
+    public void handshake(String peer) {
+        if (!closed.get()) {
+            link(peer, false).handshakeAndClose();
+        }
+    }
+
+    @Override
     public void start(Gateway engine) {
         clients.firstId(engine.firstClientId());
         handlers = new ConnectionHandlerFactory(
                 engine,
-                handshake(""),
+                handshakeSettings(""),
                 options,
                 clients,
                 new ConnectionLimiter(clients),
@@ -288,7 +302,7 @@ final class RedconTransport implements Transport {
     private PeerLink link(String peer, boolean reportsReachability) {
         EventLoop loop = linkThreads.group().next();
         String host = HostPort.parse(peer).map(HostPort::host).orElse("");
-        PeerHandshakeSettings handshake = handshake(hostNamesByAddress.getOrDefault(peer, host));
+        PeerHandshakeSettings handshake = handshakeSettings(hostNamesByAddress.getOrDefault(peer, host));
         Runnable unreachable = reportsReachability ? () -> unreachable(peer) : () -> {};
         return new PeerLink(
                 peer,
@@ -310,12 +324,12 @@ final class RedconTransport implements Transport {
     }
 
     /**
-     * Returns the TLS and secret settings for the handshake with a peer.
+     * Returns the settings for the handshake with a peer.
      *
      * @param certificateHost the host for which the peer's certificate must be valid
      */
-    private PeerHandshakeSettings handshake(String certificateHost) {
-        return new PeerHandshakeSettings(options.advertise().orElse(address), certificateHost, tls, secret);
+    private PeerHandshakeSettings handshakeSettings(String certificateHost) {
+        return new PeerHandshakeSettings(options.advertise().orElse(address), certificateHost, tls, secret, passwords);
     }
 
     private int disconnectClientsOf(String user) {
@@ -356,11 +370,11 @@ final class RedconTransport implements Transport {
     }
 
     /**
-     * Whether this node leaves its own address out of a name's addresses. With a secret, a node refuses a link from itself, and warns. That
+     * Whether this node leaves its own address out of a name's addresses. With a secret or a password, a node refuses a link from itself, and warns. That
      * warning helps only if the node has nothing else to join.
      */
     private boolean skipsItself(int addressCount) {
-        return secret != null
+        return (secret != null || options.password().isPresent())
                 && (addressCount > 1
                         || options.expect() > 0
                         || options.join().orElse("").contains(","));

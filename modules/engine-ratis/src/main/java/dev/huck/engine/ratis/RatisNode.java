@@ -76,7 +76,10 @@ final class RatisNode extends AbstractNode {
                 .directory(data)
                 .maxCommandBytes(Math.min(options.maxCommandBytes(), RatisSettings.MAX_COMMAND_BYTES))
                 .build();
-        return openInProduction(inside, environment -> open(environment, options.directory(), inside, supplier));
+        return openInProduction(inside, environment -> {
+            environment.objectToUsers(user -> RatisUnsupportedFeatures.objectionToUser(options, user));
+            return open(environment, options.directory(), inside, supplier);
+        });
     }
 
     /** @param options name the data directory, which lies within {@code directory} */

@@ -3,6 +3,7 @@ package dev.huck.engine.ratis;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.internal.Exposure;
+import java.util.Optional;
 
 /**
  * Refuses the options and commands that the Ratis engine does not support, so that no user relies on them.
@@ -11,6 +12,8 @@ import dev.huck.raft.api.internal.Exposure;
 final class RatisUnsupportedFeatures {
     static final String ERROR_PREFIX = "ERR not with this engine: ";
     private static final String RATIS_OWNS_LOG = "Ratis has its own log, and sends snapshots itself";
+    private static final String PEERS_AVOID_PASSWORDS = "Ratis asks peers for no password, so anyone who can reach its port could"
+            + " read and change everything; stop all nodes, and start them with --peer-secret-file, or use --insecure";
 
     private RatisUnsupportedFeatures() {}
 
@@ -21,6 +24,9 @@ final class RatisUnsupportedFeatures {
         refuse(
                 options.peerSecret().isPresent() && !Exposure.requiresSecret(options),
                 "--peer-secret-before none; stop all nodes, and start them with --peer-secret");
+        refuse(
+                options.password().isPresent() && Exposure.reliesOnPasswords(options),
+                "--auth without --peer-secret; " + PEERS_AVOID_PASSWORDS);
         refuse(options.holdVersion(), "--hold-version; hold the versions with --protocol-max");
         refuse(options.tlsCert().isPresent(), "--tls-cert; let a proxy speak TLS");
         refuse(options.tlsKeystore().isPresent(), "--tls-keystore; let a proxy speak TLS");
@@ -31,6 +37,12 @@ final class RatisUnsupportedFeatures {
         refuse(options.snapshotBytesPerSecond() > 0, "--snapshot-rate; " + RATIS_OWNS_LOG);
         refuse(options.snapshotsFromMembers(), "--snapshots-from-members; " + RATIS_OWNS_LOG);
         refuse(options.checkInvariants(), "--check-invariants; they are those of Huck's own engine");
+    }
+
+    static Optional<String> objectionToUser(Options options, String user) {
+        return Exposure.canRequireLogin(user) && Exposure.reliesOnPasswords(options)
+                ? Optional.of(PEERS_AVOID_PASSWORDS)
+                : Optional.empty();
     }
 
     static void refuse(boolean wanted, String what) {

@@ -285,6 +285,7 @@ class RatisNodeTest {
                 Map.entry("--readmit", options -> options.join("127.0.0.1:1").readmit(true)),
                 Map.entry("--peer-secret-before none", options -> options.peerSecret("secret")
                         .peerSecretBefore("none")),
+                Map.entry("--auth", options -> options.password("secret")),
                 Map.entry("--hold-version", options -> options.holdVersion(true)),
                 Map.entry("--tls-cert", options -> options.tlsCert(folder).tlsKey(folder)),
                 Map.entry("--tls-keystore", options -> options.tlsKeystore(folder)),
@@ -301,6 +302,20 @@ class RatisNodeTest {
             assertTrue(manual.contains("`" + option + "`"), option);
         });
         assertFalse(Files.exists(folder.resolve("a")), "a refused start leaves nothing");
+    }
+
+    @Test
+    void defaultUserCanBeChangedOnlyWithAPeerSecret() throws Exception {
+        try (Node node = open(options("ratis", "a").build());
+                Client client = node.client()) {
+            String refusal = client.send("acl", "setuser", "default", ">secret").toCompletableFuture().join().toString();
+            assertTrue(refusal.contains("--peer-secret-file"), refusal);
+            client.send("acl", "setuser", "other", ">secret").toCompletableFuture().join().orThrow();
+        }
+        try (Node node = open(options("ratis", "b").peerSecret("the secret of the nodes").build());
+                Client client = node.client()) {
+            client.send("acl", "setuser", "default", ">secret").toCompletableFuture().join().orThrow();
+        }
     }
 
     @Test

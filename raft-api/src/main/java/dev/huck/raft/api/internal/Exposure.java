@@ -41,18 +41,38 @@ public final class Exposure {
         if (options.password().isEmpty()) {
             missing.add("set a password for clients (--auth-file)");
         }
-        // TLS without a private CA does not authenticate peers: anybody can get a certificate from a public authority.
         if (!requiresSecret(options) && options.tlsContext().isPresent()) {
             missing.add("give all nodes a secret (peerSecret), because an SSLContext may trust public authorities");
-        } else if (!requiresSecret(options)
-                && options.tlsCa().isEmpty()
-                && options.tlsTruststore().isEmpty()) {
+        } else if (!authenticatesPeers(options)) {
             missing.add("give all nodes a secret (--peer-secret-file) or certificates of an authority of your own"
                     + (options.tlsKeystore().isPresent()
                             ? " (--tls-truststore)"
                             : " (--tls-cert, --tls-key, --tls-ca)"));
         }
         return options.insecure() ? "" : String.join(", and ", missing);
+    }
+
+    /**
+     * Whether peers need the peer secret or a certificate. TLS without a private authority does not count, because anybody can get a
+     * certificate from a public one.
+     */
+    public static boolean authenticatesPeers(Options options) {
+        return requiresSecret(options)
+                || options.tlsCa().isPresent()
+                || options.tlsTruststore().isPresent();
+    }
+
+    /**
+     * Whether the options neither protect the links between nodes nor accept that they are open. Then only {@link PeerPasswords} can
+     * keep a stranger from getting around the clients' passwords.
+     */
+    public static boolean reliesOnPasswords(Options options) {
+        return !authenticatesPeers(options) && options.peerSecret().isEmpty() && !options.insecure();
+    }
+
+    /** Whether a change of this user can make clients log in. While {@code default} needs no password, other users protect nothing. */
+    public static boolean canRequireLogin(String user) {
+        return user.equals("default");
     }
 
     /** Whether peers must authenticate with the peer secret. */

@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** Compares a node's security options with what its transport declares, and checks the listening address. */
 public final class TransportCheck {
@@ -44,8 +43,7 @@ public final class TransportCheck {
 
     private final TransportProvider provider;
     private final Options options;
-    /** Null if the transport declares nothing. */
-    private final @Nullable Set<SecurityOption> declared;
+    private final Set<SecurityOption> declared;
 
     /** Creates the check of the transport that the options choose; fails if there is no such transport. */
     public TransportCheck(Options options) {
@@ -54,11 +52,11 @@ public final class TransportCheck {
 
     TransportCheck(TransportProvider provider, Options options) {
         this.provider = provider;
-        this.declared = provider.securityOptions().map(Set::copyOf).orElse(null);
-        this.options = declared == null ? options : withHost(options);
+        this.declared = provider.securityOptions().map(Set::copyOf).orElse(Set.of());
+        this.options = withHost(options);
     }
 
-    /** Most socket libraries take a missing host for all addresses. Other transports may give it their own meaning. */
+    /** Most socket libraries take a missing host for all addresses. */
     private static Options withHost(Options options) {
         return HostPort.parse(options.address())
                 .filter(address -> address.host().isEmpty() && address.port() >= 0)
@@ -86,15 +84,30 @@ public final class TransportCheck {
         if (!ignored.isEmpty()) {
             throw refusal(this + " does not honour " + names(ignored) + "; leave "
                     + (ignored.size() == 1 ? "that option" : "those options")
-                    + " out, or choose another transport (--transport)");
+                    + " out, or choose another transport (--transport)"
+                    + (provider.securityOptions().isEmpty() ? ". A transport declares what it honours in TransportProvider.securityOptions()" : ""));
         }
         checkAddress(options.address());
+        if (options.password().isPresent() && letsPeersAvoidPasswords()) {
+            throw refusal(objectionToPasswords());
+        }
+    }
+
+    private boolean letsPeersAvoidPasswords() {
+        return Exposure.reliesOnPasswords(options) && !(provider instanceof PeerPasswords.CarrierProvider);
+    }
+
+    private String objectionToPasswords() {
+        return this + " does not ask peers for a password, so anyone who can reach the port could join and read and"
+                + " change everything; "
+                + (lacksPeerAuthentication()
+                        ? "choose another transport (--transport)"
+                        : "give all nodes a secret (--peer-secret-file) or certificates (--tls-ca)")
+                + ", or use --insecure";
     }
 
     private void checkAddress(String address) {
-        // A released transport may have authentication of its own, and its program must keep starting. It gets a
-        // warning.
-        if (declared == null || reach(address) != Reach.NETWORK || options.insecure()) {
+        if (reach(address) != Reach.NETWORK || options.insecure()) {
             return;
         }
         // The usual advice would name options that this transport can't have.
@@ -128,13 +141,6 @@ public final class TransportCheck {
 
     private List<String> warnings(String address) {
         List<String> warnings = new ArrayList<>();
-        if (declared == null) {
-            List<Setting> set = setOptions();
-            warnings.add(this + " does not declare which security options it honours, so it may ignore "
-                    + (set.isEmpty() ? "" : names(set) + ", which this node has, and ")
-                    + "the users of ACL and the limits on clients; ask its author for a version that overrides"
-                    + " TransportProvider.securityOptions()");
-        }
         if (options.password().isPresent() && lacksPeerAuthentication()) {
             warnings.add(this + " can't authenticate peers, so whoever reaches " + address
                     + " can read and change everything without the password");
@@ -143,11 +149,6 @@ public final class TransportCheck {
         if (reach == Reach.NETWORK && lacks(SecurityOption.CLIENT_LIMITS)) {
             warnings.add(this + " does not limit clients, so whoever reaches " + address + " can exhaust this node");
         }
-        if (reach == Reach.NETWORK && !Exposure.missing(options).isEmpty()) {
-            warnings.add(
-                    "THIS NODE LISTENS ON " + address + " WITHOUT AUTHENTICATION, so anyone who can reach the port may"
-                            + " read and change everything; " + Exposure.missing(options) + "; or listen on loopback");
-        }
         if (reach == Reach.UNKNOWN && !Exposure.missing(options).isEmpty()) {
             warnings.add("this node lacks authentication, and can't tell whether other machines can reach '" + address
                     + "'; make sure that they can't");
@@ -155,16 +156,16 @@ public final class TransportCheck {
         return warnings;
     }
 
-    /** Returns why this node must not create users; empty if it may. */
-    public Optional<String> objectionToUsers() {
-        return lacks(SecurityOption.PASSWORD)
-                ? Optional.of(this + " does not honour passwords and users; choose another transport (--transport)")
-                : Optional.empty();
+    /** Returns why this node must not create or change the user with this name; empty if it may. */
+    public Optional<String> objectionToUser(String name) {
+        if (lacks(SecurityOption.PASSWORD)) {
+            return Optional.of(this + " does not honour passwords and users; choose another transport (--transport)");
+        }
+        return Exposure.canRequireLogin(name) && letsPeersAvoidPasswords() ? Optional.of(objectionToPasswords()) : Optional.empty();
     }
 
     private boolean lacks(SecurityOption option) {
-        // A transport without a declaration predates TLS_CONTEXT, and would speak plain text.
-        return declared == null ? option.equals(SecurityOption.TLS_CONTEXT) : !declared.contains(option);
+        return !declared.contains(option);
     }
 
     private boolean lacksPeerAuthentication() {

@@ -34,7 +34,7 @@ public final class SecurityOption {
     /**
      * {@link Options#tlsKeystore}, {@link Options#tlsTruststore} and {@link Options#tlsContext}, in addition to {@link
      * #TLS} and with the same duties. A transport honours them if it leaves it to {@link TransportSecurity#tls} whether
-     * and with which context it speaks TLS. A node refuses these options even if its transport has no declaration.
+     * and with which context it speaks TLS.
      */
     public static final SecurityOption TLS_CONTEXT = new SecurityOption("TLS_CONTEXT");
 

@@ -20,8 +20,7 @@ public interface TransportProvider {
      * refuses to start with any other security option, and refuses to create users without {@link
      * SecurityOption#PASSWORD}.
      *
-     * <p>An empty set declares that the transports honour none. The default declares nothing: the node then accepts all
-     * options, and warns at each start that they may be ignored.
+     * <p>A transport that declares nothing, as by default, counts as honouring none.
      *
      * @return the options; empty by default
      */
@@ -32,7 +31,7 @@ public interface TransportProvider {
     /**
      * Creates a transport and binds its port. The transport listens only at the host of {@link Options#address}. The
      * engine has checked that this host is a loopback address, unless the options authenticate clients and peers or are
-     * {@linkplain Options#insecure insecure}. If this provider declares its security options, the engine has also
+     * {@linkplain Options#insecure insecure}. The engine has also
      * completed a port without a host to {@code 127.0.0.1:port}.
      *
      * @param options address, limits and security options

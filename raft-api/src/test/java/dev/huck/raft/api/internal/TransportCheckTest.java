@@ -84,11 +84,11 @@ class TransportCheckTest {
         assertRefused("ERR the transport 'own' does not honour " + names + "; leave ", others, options);
         assertRefused(names, Set.of(), options.insecure(true));
         assertEquals(List.of(), open(ALL, options));
-        assertContains("may ignore " + names + ", which this node has", open(null, options));
+        assertRefused(names, null, options);
     }
 
     @Test
-    void eachOptionIsRefusedUnlessDeclaredAndNamedInAWarningIfNothingIsDeclared() throws IOException {
+    void eachOptionIsRefusedUnlessDeclared() throws IOException {
         assertNeeds(PASSWORD, "--auth", Options.builder().password("p"));
         assertNeeds(
                 PEER_SECRET,
@@ -132,19 +132,19 @@ class TransportCheckTest {
     }
 
     @Test
-    void withoutOptionsOnlyATransportThatDeclaresNothingCausesAWarning() throws IOException {
+    void withoutOptionsATransportNeedsNoDeclaration() throws IOException {
         assertEquals(List.of(), open(Set.of(), Options.builder()));
-        assertContains("does not declare which security options it honours", open(null, Options.builder()));
+        assertEquals(List.of(), open(null, Options.builder()));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"0.0.0.0:0", "[::]:0", "192.0.2.1:7481"})
-    void declaringTransportNeedsAuthenticationBeyondLoopbackAndAnyOtherCausesAWarning(String address)
+    void everyTransportNeedsAuthenticationBeyondLoopback(String address)
             throws IOException {
         String refusal = "ERR refusing to listen on " + address + " without authentication: ";
         Options.Builder exposed = Options.builder().address(address);
         assertRefused(refusal, ALL, exposed);
-        assertContains("LISTENS ON " + address + " WITHOUT AUTHENTICATION", open(null, exposed));
+        assertRefused("can't authenticate clients", null, exposed);
         assertRefused("can't authenticate clients", Set.of(), exposed);
         assertEquals(List.of(), open(ALL, Options.builder().address(address).insecure(true)));
 
@@ -155,17 +155,19 @@ class TransportCheckTest {
         exposed.peerSecret("s");
         assertEquals(List.of(), open(ALL, exposed));
         assertContains("does not limit clients", open(Set.of(PASSWORD, PEER_SECRET), exposed));
-        assertContains("may ignore --auth, --peer-secret", open(null, exposed));
+        assertRefused("does not honour --auth, --peer-secret", null, exposed);
     }
 
     @Test
-    void aPasswordThatPeersCanAvoidCausesAWarning() throws IOException {
-        assertContains(
-                "without the password", open(Set.of(PASSWORD), Options.builder().password("p")));
+    void aPasswordThatPeersCanAvoidIsRefused() throws IOException {
+        Options.Builder options = Options.builder().password("p");
+        assertRefused("everything; choose another transport", Set.of(PASSWORD), options);
+        assertRefused("everything; give all nodes a secret", ALL, options);
+        assertContains("without the password", open(Set.of(PASSWORD), options.insecure(true)));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/run/node.sock", "memory://a", "a", ":7481"})
+    @ValueSource(strings = {"/run/node.sock", "memory://a", "a"})
     void anAddressWithoutAHostStaysUsableWithAWarning(String address) throws IOException {
         assertContains(
                 "can't tell whether other machines can reach '" + address + "'",
@@ -174,7 +176,7 @@ class TransportCheckTest {
     }
 
     @Test
-    void aDeclaringTransportGetsLoopbackInPlaceOfAMissingHost() throws IOException {
+    void aTransportGetsLoopbackInPlaceOfAMissingHost() throws IOException {
         assertEquals(List.of(), open(Set.of(), Options.builder().address(":7481")));
         assertEquals("open 127.0.0.1:7481", events.get(0));
     }

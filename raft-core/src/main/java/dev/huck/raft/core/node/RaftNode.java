@@ -34,6 +34,7 @@ import dev.huck.raft.core.replica.recovery.NodeStartup;
 import dev.huck.raft.core.replica.recovery.StartupLogRecovery;
 import dev.huck.raft.core.runtime.AbstractNode;
 import dev.huck.raft.core.runtime.EngineResources;
+import dev.huck.raft.core.server.acl.PeerPasswordPolicy;
 import dev.huck.raft.core.server.machine.MachineSource;
 import dev.huck.raft.core.server.machine.ReplicatedClientState;
 import java.io.IOException;
@@ -87,7 +88,8 @@ public final class RaftNode extends AbstractNode {
             EngineResources resources = EngineResources.open(environment, options, opened.transport, supplier);
             MachineSource machines = resources.machines();
             opened.machines = machines;
-            if (machines.disk() != null && !environment.disk().list("").contains("node")) {
+            boolean isFirstStart = !environment.disk().list("").contains("node");
+            if (machines.disk() != null && isFirstStart) {
                 resources.requireNoState();
             }
             BackupRestorer.restoreIfRequested(environment, address, resources.restoreInput());
@@ -105,6 +107,8 @@ public final class RaftNode extends AbstractNode {
                     NodeStartup.loadOrCreateIdentity(environment, options, opened.file, before, opened.log, address);
             boolean isEmpty = opened.log.store().last().index() == 0 && snapshots.newest() == null;
             resources.recoverState(snapshots, isEmpty && !record.founded());
+            PeerPasswordPolicy peerPasswords = PeerPasswordPolicy.open(
+                    options, environment.disk(), opened.transport, environment::nanoTime, isFirstStart || (isEmpty && !record.founded()));
             record = NodeStartup.dropUntrusted(record, opened.file, opened.log, snapshots.newest());
             record = NodeStartup.createClusterIfNew(
                     record,
@@ -121,6 +125,9 @@ public final class RaftNode extends AbstractNode {
             RaftNode node = new RaftNode(resources, opened, record, snapshots, replica);
             if (replica == null) {
                 node.attachGroups(node.new RaftGroupEngine(), supplier);
+            }
+            if (peerPasswords != null) {
+                node.clients().startPeerPasswords(peerPasswords, node::status);
             }
             node.start();
             if (replica == null) {

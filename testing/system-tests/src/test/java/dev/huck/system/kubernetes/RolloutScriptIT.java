@@ -1,13 +1,17 @@
 package dev.huck.system.kubernetes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.ProgramResult;
 import dev.huck.harness.RequiredPrograms;
+import dev.huck.harness.RespTestClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +40,23 @@ class RolloutScriptIT {
             }
             """;
 
+    @Test
+    void userOfPrometheusCanRunOnlyInfo(@TempDir Path folder) throws Exception {
+        RequiredPrograms.require("jq");
+        RequiredPrograms.require("redis-cli");
+        try (ClusterProcesses cluster = new ClusterProcesses(folder, "--id", "huck-0").grow(1)) {
+            int port = cluster.awaitLeader().port();
+            // The arguments before the command name a pod's host and port.
+            String realNode = "METRICS_PASSWORD='a b'\ntimeout() { redis-cli -2 -e --json -p " + port + " \"${@:10}\"; }\n";
+            update(folder, realNode, "huck-0:new:True huck-1:new:True huck-2:new:True");
+            try (RespTestClient client = new RespTestClient(port)) {
+                assertEquals("OK", client.call("AUTH", "huck-metrics", "a b"));
+                assertTrue(String.valueOf(client.call("INFO")).contains("# Server"));
+                assertTrue(String.valueOf(client.call("GET", "key")).contains("NOPERM"));
+            }
+        }
+    }
+
     @ParameterizedTest(name = "{0}")
     @CsvSource({
         "all are ready, huck-0:old:True huck-1:old:True huck-2:old:True, huck-2/eviction",
@@ -47,12 +68,17 @@ class RolloutScriptIT {
     })
     void firstPodToStop(String situation, String pods, String stopped, @TempDir Path folder) throws Exception {
         RequiredPrograms.require("jq");
+        ProgramResult result = update(folder, "", pods);
+        assertEquals(stopped, Files.readString(folder.resolve("stopped")), situation + ": " + result);
+    }
+
+    private static ProgramResult update(Path folder, String moreMocks, String pods) throws Exception {
         String job = Files.readString(Path.of(System.getProperty("huck.home"), "deploy/image/huck-rollout"));
         Path script = Files.writeString(
-                folder.resolve("job"), MOCKS + job.replace("/var/run/secrets/kubernetes.io/serviceaccount", "."));
+                folder.resolve("job"), MOCKS + moreMocks + job.replace("/var/run/secrets/kubernetes.io/serviceaccount", "."));
         Files.write(folder.resolve("pods"), List.of(pods.split(" ")));
         ProgramResult result = ProgramResult.of(folder, List.of("bash", script.toString(), "update", "huck", "3"));
         assertEquals(0, result.code(), result::toString);
-        assertEquals(stopped, Files.readString(folder.resolve("stopped")), situation + ": " + result);
+        return result;
     }
 }

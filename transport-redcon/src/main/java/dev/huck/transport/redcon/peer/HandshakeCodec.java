@@ -11,10 +11,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class HandshakeCodec {
     /**
-     * Enough for three addresses with the longest host names. The limit also keeps a message from starting with '-',
-     * like an error line.
+     * Enough for the proofs of several long passwords. The limit also keeps a message from starting with '-', like an error line.
      */
-    static final int MAX_MESSAGE_BYTES = 2048;
+    static final int MAX_MESSAGE_BYTES = 10_240;
 
     private HandshakeCodec() {}
 

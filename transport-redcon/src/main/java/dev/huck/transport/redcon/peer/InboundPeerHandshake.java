@@ -1,5 +1,8 @@
 package dev.huck.transport.redcon.peer;
 
+import dev.huck.raft.api.internal.PeerCredential;
+import dev.huck.raft.api.internal.PeerCredential.InboundLink;
+import dev.huck.raft.api.internal.PeerCredential.Refusal;
 import dev.huck.transport.redcon.io.ClientSocket;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -15,18 +18,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The accepting side of the peer handshake: requires the connecting node to prove knowledge of the peer secret before
+ * The accepting side of the peer handshake: requires the connecting node to prove a credential before
  * any frame is read. The connecting node sends its proof first, so an attacker gets no proof to run guesses against.
  */
 public final class InboundPeerHandshake extends ByteToMessageDecoder {
     private static final long TIMEOUT_SECONDS = 10;
 
-    private final PeerSecret secret;
+    private final PeerCredential credential;
+    private final InboundLink link;
     private final String self;
     private final Supplier<@Nullable ChannelInboundHandler> nextHandler;
     private final Consumer<String> onRefused;
 
     private byte @Nullable [] transcript;
+    private String peer = "";
     private boolean isFinished;
 
     /**
@@ -37,11 +42,13 @@ public final class InboundPeerHandshake extends ByteToMessageDecoder {
      * @param onRefused receives the reason for a refusal, and closes the connection
      */
     public InboundPeerHandshake(
-            PeerSecret secret,
+            PeerCredential credential,
+            InboundLink link,
             String self,
             Supplier<@Nullable ChannelInboundHandler> nextHandler,
             Consumer<String> onRefused) {
-        this.secret = secret;
+        this.credential = credential;
+        this.link = link;
         this.self = self;
         this.nextHandler = nextHandler;
         this.onRefused = onRefused;
@@ -51,7 +58,7 @@ public final class InboundPeerHandshake extends ByteToMessageDecoder {
     public void handlerAdded(ChannelHandlerContext context) {
         context.executor()
                 .schedule(
-                        () -> refuse("it took too long to prove the peers' secret"), TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                        () -> refuse("it took too long to authenticate"), TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     @Override
@@ -68,6 +75,8 @@ public final class InboundPeerHandshake extends ByteToMessageDecoder {
             }
         } catch (IllegalArgumentException e) {
             refuse("it doesn't speak the protocol of Huck's nodes");
+        } catch (Refusal e) {
+            refuse(e.why());
         }
     }
 
@@ -86,6 +95,7 @@ public final class InboundPeerHandshake extends ByteToMessageDecoder {
                 && !other.connectedAddress().equals(here)) {
             refuse("it wants to reach another node, not " + self);
         } else {
+            peer = other.self();
             PeerHello own = PeerHello.of(self, "", "");
             transcript = PeerHello.transcript(other, own, context.channel(), true);
             ByteBuf answer = context.alloc().buffer();
@@ -94,21 +104,17 @@ public final class InboundPeerHandshake extends ByteToMessageDecoder {
         }
     }
 
-    private void verifyProof(ChannelHandlerContext context, ByteBuf in, byte[] all) {
+    private void verifyProof(ChannelHandlerContext context, ByteBuf in, byte[] all) throws Refusal {
         List<byte[]> proofs = HandshakeCodec.read(in, -1);
         if (proofs == null) {
             return;
         }
-        int known = secret.findMatchingSecret(proofs, HandshakeRole.CONNECTS, all);
-        if (known < 0) {
-            refuse("it does not know the peers' secret (--peer-secret)");
-            return;
-        }
+        List<byte[]> own = credential.admit(link, peer, proofs, all);
         isFinished = true;
         ChannelInboundHandler next = nextHandler.get();
         if (next != null) {
             ByteBuf answer = context.alloc().buffer();
-            HandshakeCodec.write(answer, List.of(secret.proof(known, HandshakeRole.ACCEPTS, all)));
+            HandshakeCodec.write(answer, own);
             context.writeAndFlush(answer);
             context.pipeline().addLast(next);
             context.pipeline().remove(this);

@@ -1,5 +1,7 @@
 package dev.huck.transport.redcon.peer;
 
+import dev.huck.raft.api.internal.PeerCredential;
+import dev.huck.raft.api.internal.PeerCredential.Refusal;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
@@ -7,15 +9,15 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import java.net.ConnectException;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connecting side of the peer handshake: proves knowledge of the peer secret to the other node, verifies that
+ * The connecting side of the peer handshake: proves a credential to the other node, verifies that
  * node's proof, and then removes itself from the pipeline.
  */
 final class OutboundPeerHandshake extends ByteToMessageDecoder {
-    private final PeerSecret secret;
+    private final int version;
+    private final PeerCredential credential;
     private final PeerHello own;
     private final ChannelPromise authenticated;
     private final Function<Throwable, String> describeError;
@@ -24,12 +26,14 @@ final class OutboundPeerHandshake extends ByteToMessageDecoder {
     /**
      * Creates the handler for a connection over which nothing has been sent yet.
      *
+     * @param version the link version, which tells the other node the kind of credential
      * @param authenticated completed when both sides are authenticated, or failed with the reason
      * @param describeError converts an exception into a message for the log
      */
     OutboundPeerHandshake(
-            PeerSecret secret, PeerHello own, ChannelPromise authenticated, Function<Throwable, String> describeError) {
-        this.secret = secret;
+            int version, PeerCredential credential, PeerHello own, ChannelPromise authenticated, Function<Throwable, String> describeError) {
+        this.version = version;
+        this.credential = credential;
         this.own = own;
         this.authenticated = authenticated;
         this.describeError = describeError;
@@ -38,7 +42,7 @@ final class OutboundPeerHandshake extends ByteToMessageDecoder {
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         ByteBuf out = context.alloc().buffer();
-        PeerProtocol.writeGreeting(out, PeerProtocol.AUTHENTICATED_VERSION);
+        PeerProtocol.writeGreeting(out, version);
         own.writeTo(out);
         context.writeAndFlush(out);
     }
@@ -60,6 +64,8 @@ final class OutboundPeerHandshake extends ByteToMessageDecoder {
         } catch (IllegalArgumentException e) {
             in.skipBytes(in.readableBytes());
             fail(context, "the server at that address is not a Huck node");
+        } catch (Refusal e) {
+            fail(context, e.why());
         }
     }
 
@@ -69,26 +75,19 @@ final class OutboundPeerHandshake extends ByteToMessageDecoder {
             byte[] all = PeerHello.transcript(own, other, context.channel(), false);
             transcript = all;
             ByteBuf proofs = context.alloc().buffer();
-            HandshakeCodec.write(
-                    proofs,
-                    IntStream.range(0, secret.count())
-                            .mapToObj(i -> secret.proof(i, HandshakeRole.CONNECTS, all))
-                            .toList());
+            HandshakeCodec.write(proofs, credential.prove(own.target(), all));
             context.writeAndFlush(proofs);
         }
     }
 
-    private void verifyProof(ChannelHandlerContext context, ByteBuf in, byte[] all) {
-        List<byte[]> proof = HandshakeCodec.read(in, 1);
-        if (proof == null) {
+    private void verifyProof(ChannelHandlerContext context, ByteBuf in, byte[] all) throws Refusal {
+        List<byte[]> proofs = HandshakeCodec.read(in, -1);
+        if (proofs == null) {
             return;
         }
-        if (secret.findMatchingSecret(proof, HandshakeRole.ACCEPTS, all) < 0) {
-            fail(context, "it does not know the peers' secret (--peer-secret)");
-        } else {
-            context.pipeline().remove(this);
-            authenticated.trySuccess();
-        }
+        credential.confirm(own.target(), proofs, all);
+        context.pipeline().remove(this);
+        authenticated.trySuccess();
     }
 
     /**

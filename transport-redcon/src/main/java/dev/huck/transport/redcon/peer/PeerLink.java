@@ -51,7 +51,7 @@ public final class PeerLink {
 
     /**
      * The maximum number of immediate reconnects after the peer closes the connection. One is not enough: a dying
-     * process may still accept a connection, and a failed attempt is repeated without the secret.
+     * process may still accept a connection, and a failed attempt is repeated with a weaker proof.
      */
     private static final int MAX_PROBES = 4;
 
@@ -95,8 +95,14 @@ public final class PeerLink {
     private boolean closed;
     private @Nullable Channel channel;
 
-    /** Whether the current or next connection authenticates with the peer secret. */
-    private boolean usesSecret;
+    /** The link version of the current connection or attempt. */
+    private int version;
+
+    /** The link version to try next, because the peer has not completed the handshake of a better one; 0 for the best. */
+    private int fallbackVersion;
+
+    /** Whether the current attempt has reached a server. */
+    private boolean hasReachedServer;
 
     /** The peer's host name and port; null before the first attempt, or if the peer's address is an IP literal. */
     private @Nullable HostPort name;
@@ -153,7 +159,6 @@ public final class PeerLink {
         this.logsReachability = logsReachability;
         this.handshake = handshake;
         this.unreachable = unreachable;
-        this.usesSecret = handshake.hasSecret();
     }
 
     /** Sends or queues a frame, or drops it if its lane is full. May be called from any thread. */
@@ -167,6 +172,14 @@ public final class PeerLink {
         if (needsLoop && !draining.getAndSet(true)) {
             execute(drain);
         }
+    }
+
+    /** Uses a new link for a single handshake. May be called from any thread. */
+    public void handshakeAndClose() {
+        execute(() -> {
+            connect();
+            closed = true;
+        });
     }
 
     /**
@@ -227,6 +240,9 @@ public final class PeerLink {
             onDisconnected(String.valueOf(e.getMessage()));
             return;
         }
+        List<Integer> versions = handshake.versions();
+        version = versions.contains(fallbackVersion) ? fallbackVersion : versions.get(0);
+        hasReachedServer = false;
         name = HostResolver.isLiteral(wanted) ? null : wanted;
         HappyEyeballsConnector begun =
                 new HappyEyeballsConnector(loop, this::connect, this::onConnected, this::onConnectFailed);
@@ -269,7 +285,8 @@ public final class PeerLink {
                 from != null && place.getAddress() instanceof Inet4Address host && host.isLoopbackAddress()
                         ? bootstrap.connect(place, new InetSocketAddress(from, 0))
                         : bootstrap.connect(place);
-        return handshake.handshake(connected, address, usesSecret);
+        connected.addListener(done -> hasReachedServer |= done.isSuccess());
+        return handshake.handshake(connected, address, version);
     }
 
     private void onConnected(Channel connected) {
@@ -280,7 +297,8 @@ public final class PeerLink {
         }
         channel = connected;
         waitingSince = 0;
-        if (!usesSecret) {
+        if (version == PeerProtocol.VERSION) {
+            handshake.connectedWithoutProof(address);
             ByteBuf greeting = connected.alloc().buffer(PeerProtocol.GREETING_LENGTH);
             PeerProtocol.writeGreeting(greeting, PeerProtocol.VERSION);
             connected.write(greeting, connected.voidPromise());
@@ -290,7 +308,7 @@ public final class PeerLink {
 
     private void onConnectFailed(String reason) {
         onDisconnected(reason);
-        if (retriesWithoutSecret()) {
+        if (fallbackVersion != 0) {
             probe();
         } else if (!closed) {
             probesLeft = 0;
@@ -305,14 +323,15 @@ public final class PeerLink {
         }
     }
 
-    /** Whether the next attempt omits the secret, because an attempt with the secret has failed. */
-    private boolean retriesWithoutSecret() {
-        return handshake.hasSecret() && !usesSecret;
+    /** Returns the link version that follows the current one; 0 if there is none. */
+    private int weakerVersion() {
+        List<Integer> versions = handshake.versions();
+        int next = versions.indexOf(version) + 1;
+        return next > 0 && next < versions.size() ? versions.get(next) : 0;
     }
 
     private void onDisconnected(String reason) {
-        // Alternate between attempts with and without the secret: only trying reveals a peer that has no secret yet.
-        usesSecret = handshake.hasSecret() && (handshake.requiresSecret() || channel != null || !usesSecret);
+        fallbackVersion = channel == null && hasReachedServer ? weakerVersion() : 0;
         connector = null;
         channel = null;
         frame = null;
@@ -321,7 +340,7 @@ public final class PeerLink {
         retryAt = System.nanoTime() + backoffNanos;
         backoffNanos = Math.min(2 * backoffNanos, MAX_BACKOFF_NANOS);
         queue.clear();
-        if (logsReachability && !isOutageLogged && !closed && !retriesWithoutSecret()) {
+        if (logsReachability && !isOutageLogged && !closed && fallbackVersion == 0) {
             isOutageLogged = true;
             log.warn("can't reach peer {}: {}; retrying", address, reason);
         }

@@ -5,8 +5,8 @@ import io.netty.buffer.ByteBuf;
 
 /**
  * The wire protocol between peers. The connecting side sends a greeting, then frames: a length of four bytes,
- * big-endian, followed by that many bytes. In version 2 both sides exchange hello messages and prove knowledge of a
- * secret before the first frame. The accepting side answers with single {@link #ACK} bytes, at most one every
+ * big-endian, followed by that many bytes. In versions 2 and 3 both sides exchange hello messages and prove a secret or a
+ * password before the first frame. The accepting side answers with single {@link #ACK} bytes, at most one every
  * {@link #ACK_INTERVAL_MILLIS} while frames arrive, so that the connecting side notices when the accepting side is gone. The
  * content of frames, including a checksum, is defined by the engine.
  */
@@ -21,6 +21,9 @@ public final class PeerProtocol {
 
     /** The link version in which both sides authenticate with the peer secret. */
     public static final int AUTHENTICATED_VERSION = 2;
+
+    /** The link version in which both sides authenticate with a password of the clients. */
+    public static final int PASSWORD_VERSION = 3;
 
     /** The length of a greeting, which consists of the magic bytes and the version. */
     public static final int GREETING_LENGTH = MAGIC.length + 1;

@@ -2,12 +2,14 @@ package dev.huck.transport.redcon.peer;
 
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.internal.Exposure;
+import dev.huck.raft.api.internal.PeerCredential;
 import dev.huck.raft.api.internal.PeerSecretKeys;
 import dev.huck.raft.api.internal.Texts;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.List;
+import java.util.stream.IntStream;
 import javax.crypto.Mac;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
@@ -18,9 +20,10 @@ import org.slf4j.LoggerFactory;
  * The shared secret with which nodes authenticate each other, and during a rotation also the previous secret. A secret
  * is never sent: a proof is an HMAC of the handshake transcript.
  */
-public final class PeerSecret {
+public final class PeerSecret implements PeerCredential {
     private static final Logger log = LoggerFactory.getLogger(PeerSecret.class);
 
+    private static final String UNKNOWN_SECRET = "it does not know the peers' secret (--peer-secret)";
     private static final int MIN_RECOMMENDED_LENGTH = 16;
 
     /** The key of the current secret, followed by the key of the previous secret if there is one. */
@@ -68,9 +71,21 @@ public final class PeerSecret {
         return required;
     }
 
-    /** The number of secrets that this node knows: one, or two during a rotation. */
-    int count() {
-        return keys.size();
+    @Override
+    public List<byte[]> prove(String peer, byte[] transcript) {
+        return IntStream.range(0, keys.size())
+                .mapToObj(i -> proof(i, HandshakeRole.CONNECTS, transcript))
+                .toList();
+    }
+
+    @Override
+    public List<byte[]> admit(InboundLink link, String peer, List<byte[]> proofs, byte[] transcript) throws Refusal {
+        return List.of(proof(matchingSecret(proofs, HandshakeRole.CONNECTS, transcript), HandshakeRole.ACCEPTS, transcript));
+    }
+
+    @Override
+    public void confirm(String peer, List<byte[]> proofs, byte[] transcript) throws Refusal {
+        matchingSecret(proofs, HandshakeRole.ACCEPTS, transcript);
     }
 
     /** Computes the proof for the secret with the given index. */
@@ -86,8 +101,8 @@ public final class PeerSecret {
         }
     }
 
-    /** Returns the index of the secret that matches one of the proofs; -1 if none matches. */
-    int findMatchingSecret(List<byte[]> proofs, HandshakeRole role, byte[] transcript) {
+    /** Returns the index of the secret that matches one of the proofs. */
+    private int matchingSecret(List<byte[]> proofs, HandshakeRole role, byte[] transcript) throws Refusal {
         for (int i = 0; i < keys.size(); i++) {
             byte[] right = proof(i, role, transcript);
             for (byte[] proof : proofs) {
@@ -96,6 +111,6 @@ public final class PeerSecret {
                 }
             }
         }
-        return -1;
+        throw new Refusal(UNKNOWN_SECRET);
     }
 }

@@ -315,8 +315,8 @@ class PeerLinkTest {
     @Test
     void unsupportedLinkVersionIsRefused() throws IOException {
         assertEquals(
-                "-ERR a peer uses version 3 of the link, which this node doesn't support\r\n",
-                sender.connect().send("\u00f5HK\u0003\0\0\0\1x").readToEnd());
+                "-ERR a peer uses version 4 of the link, which this node doesn't support\r\n",
+                sender.connect().send("\u00f5HK\u0004\0\0\0\1x").readToEnd());
     }
 
     @Test

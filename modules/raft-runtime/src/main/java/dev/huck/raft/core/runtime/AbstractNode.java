@@ -109,7 +109,7 @@ public abstract class AbstractNode implements Node, Gateway {
 
     /** The steps with which an engine opens a node. */
     protected interface Opener {
-        AbstractNode open(NodeEnvironment environment) throws IOException;
+        AbstractNode open(ProductionEnvironment environment) throws IOException;
     }
 
     /** Locks the directory that the options name, and opens a node with real threads, clocks and files in it. */

@@ -29,6 +29,7 @@ import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.storage.ProgressTracker.Progress;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.server.acl.PeerPasswordPolicy;
 import dev.huck.raft.core.server.apply.EngineAccess;
 import dev.huck.raft.core.server.apply.ReplicatedServer;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
@@ -156,6 +157,12 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
             backups.start();
         }
         host.problems().start();
+    }
+
+    /** Lets the passwords that peers must prove follow the node's users and members. */
+    public void startPeerPasswords(PeerPasswordPolicy policy, Supplier<NodeStatus> status) {
+        policy.start(context().authenticator(), status, host.files());
+        wiring().onUsersChanged(policy::save);
     }
 
     void stopBackups() {

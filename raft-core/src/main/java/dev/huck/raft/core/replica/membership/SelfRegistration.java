@@ -202,7 +202,8 @@ public final class SelfRegistration {
                                     : contacts.addresses().isEmpty()
                                             ? "none was found"
                                             : "unknown host name or own address")
-                            + ". Check that a member runs there and that it can reach " + self.address(),
+                            + ". Check that a member runs there and that it can reach " + self.address()
+                            + ", and that this node has the cluster's password (--auth-file) and peer secret, if any",
                     new TimeoutException()));
             return;
         }

@@ -153,9 +153,9 @@ public interface NodeEnvironment extends AutoCloseable {
      */
     Transport openTransport() throws IOException;
 
-    /** @return why the open transport is unfit for ACL users; null if it is fit */
-    default @Nullable String objectionToUsers() {
-        return null;
+    /** @return why the open transport or the engine would not enforce the rules of this ACL user; empty if they would */
+    default Optional<String> objectionToUser(String name) {
+        return Optional.empty();
     }
 
     /** @return the replica that this environment belongs to; null for a node, and thus for its default group */

@@ -38,6 +38,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +70,7 @@ public final class ProductionEnvironment implements NodeEnvironment {
     private final RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
     private final List<TaskQueueThread> threads = new CopyOnWriteArrayList<>();
     private boolean forgetsLog;
-    private volatile @Nullable String objectionToUsers;
+    private final List<Function<String, Optional<String>>> objectionsToUsers = new CopyOnWriteArrayList<>();
 
     /**
      * Creates the environment and locks the node's directory.
@@ -357,13 +358,18 @@ public final class ProductionEnvironment implements NodeEnvironment {
         TransportCheck check = new TransportCheck(options.toBuilder()
                 .memoryBudgetBytes(memoryBudget(options.memoryBudgetBytes()))
                 .build());
-        objectionToUsers = check.objectionToUsers().orElse(null);
+        objectToUsers(check::objectionToUser);
         return check.open(LOG::warn);
     }
 
+    /** Adds a source of {@link #objectionToUser}. */
+    public void objectToUsers(Function<String, Optional<String>> objection) {
+        objectionsToUsers.add(objection);
+    }
+
     @Override
-    public @Nullable String objectionToUsers() {
-        return objectionToUsers;
+    public Optional<String> objectionToUser(String name) {
+        return objectionsToUsers.stream().flatMap(objection -> objection.apply(name).stream()).findFirst();
     }
 
     /**

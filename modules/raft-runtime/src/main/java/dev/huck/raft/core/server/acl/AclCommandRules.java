@@ -63,6 +63,10 @@ final class AclCommandRules {
         return all && exceptions.isEmpty();
     }
 
+    boolean allowsSetUser() {
+        return decide("acl|setuser", Set.of("@admin", "@dangerous", "@slow"), "");
+    }
+
     /**
      * Whether a command is allowed.
      *

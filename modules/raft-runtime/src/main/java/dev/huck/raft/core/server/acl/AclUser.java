@@ -57,6 +57,11 @@ public record AclUser(
         return root.allowsAll();
     }
 
+    /** Whether the user may run {@code ACL SETUSER}, and so can get all permissions. */
+    boolean mayChangeUsers() {
+        return allSelectors().anyMatch(selector -> selector.groups().allowsAll() && selector.commands().allowsSetUser());
+    }
+
     /**
      * Checks whether the user may run a command.
      *

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -44,17 +45,17 @@ final class AclCommands {
 
     private final Function<GroupChannel, CommandCatalog> catalog;
     private final AclFileCommands file;
-    private final @Nullable String objectionToUsers;
+    private final Function<String, Optional<String>> objectionToUser;
     private final SecureRandom random = new SecureRandom();
 
     /**
      * @param catalog returns the commands that ACL rules may name
      * @param file the file that {@code ACL SAVE} writes and {@code ACL LOAD} reads
-     * @param objectionToUsers why this node must not create users; null if it may
+     * @param objectionToUser returns why this node must not create or change a user; empty if it may
      */
     AclCommands(
-            Function<GroupChannel, CommandCatalog> catalog, AclFileCommands file, @Nullable String objectionToUsers) {
-        this.objectionToUsers = objectionToUsers;
+            Function<GroupChannel, CommandCatalog> catalog, AclFileCommands file, Function<String, Optional<String>> objectionToUser) {
+        this.objectionToUser = objectionToUser;
         this.catalog = catalog;
         this.file = file;
     }
@@ -176,20 +177,20 @@ final class AclCommands {
         }
     }
 
-    /** An operator must not rely on a user whose rights the transport may ignore. */
-    private void requireTransportHonoursUsers() {
-        if (objectionToUsers != null) {
-            throw new CommandException("ERR " + objectionToUsers);
-        }
+    /** An operator must not rely on a user whose rights a client or a peer could get around. */
+    private void requireEnforceable(String user) {
+        objectionToUser.apply(user).ifPresent(objection -> {
+            throw new CommandException("ERR " + objection);
+        });
     }
 
     private void loadUsers(GroupChannel client, Command command) {
-        requireTransportHonoursUsers();
+        requireEnforceable(AclUser.DEFAULT);
         file.load(client, command, knownCommandNames(client));
     }
 
     private void setUser(GroupChannel client, Command command) {
-        requireTransportHonoursUsers();
+        requireEnforceable(word(command, 1));
         requireAllMembersSupportAcl(client);
         String name = word(command, 1);
         if (AclUser.isInvalidName(name)) {

@@ -138,7 +138,7 @@ public final class BuiltInCommands implements BuiltInCommandTable {
         new ServerLifecycleCommands(
                         env, options.programVersion().orElseGet(BuiltInCommands::version), clients, shutdown)
                 .declare(table);
-        new AclCommands(this::catalog, new AclFileCommands(env), env.objectionToUsers()).declare(table);
+        new AclCommands(this::catalog, new AclFileCommands(env), env::objectionToUser).declare(table);
         table.group("pubsub");
         PubSubCommands.declare(table);
         table.group("generic", "@connection");

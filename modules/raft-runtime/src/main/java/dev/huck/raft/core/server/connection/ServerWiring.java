@@ -26,6 +26,8 @@ import dev.huck.raft.core.server.pubsub.PubSubService;
 import dev.huck.raft.core.server.request.ForwardedClient;
 import dev.huck.raft.core.server.request.ForwardedConnection;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -36,11 +38,12 @@ import org.slf4j.Logger;
 public final class ServerWiring implements ConnectedClients {
     private static final Logger LOG = EngineLogger.of(ServerWiring.class);
 
-    private final @Nullable String objectionToUsers;
+    private final Function<String, Optional<String>> objectionToUser;
     private final AuthenticationUserTable users = new AuthenticationUserTable();
     private final ReplicatedState state;
     private final SharedConnectionContext context;
     private final StateMachineRunner runner;
+    private volatile Runnable usersListener = () -> {};
 
     /**
      * Creates both sides, with an empty state machine.
@@ -58,7 +61,7 @@ public final class ServerWiring implements ConnectedClients {
             GroupContext group) {
         NodeEnvironment env = host.environment();
         Options options = host.options();
-        this.objectionToUsers = env.objectionToUsers();
+        this.objectionToUser = env::objectionToUser;
         this.state = new ReplicatedState(machines, snapshots, this::now, host.clock()::agreedNanos);
         Authenticator inherited = group.sharedAuthenticator();
         AclLog denials = inherited == null ? new AclLog() : inherited.log();
@@ -117,6 +120,11 @@ public final class ServerWiring implements ConnectedClients {
         return context;
     }
 
+    /** Sets a task that the state machine thread runs after each change of the users. */
+    public void onUsersChanged(Runnable listener) {
+        usersListener = listener;
+    }
+
     /** Returns the state machine thread. */
     public StateMachineRunner runner() {
         return runner;
@@ -171,10 +179,12 @@ public final class ServerWiring implements ConnectedClients {
     public void recheckPermissions() {
         context.connections().recheckPermissions();
         context.group().onUsersChanged();
-        if (objectionToUsers != null && !users.get().users().isEmpty()) {
-            // The users come from another node or from existing data, and a committed entry can't be refused.
-            LOG.warn("this cluster has users, but {}", objectionToUsers);
-        }
+        usersListener.run();
+        // The users come from another node or from existing data, and a committed entry can't be refused.
+        users.get().users().keySet().stream()
+                .flatMap(name -> objectionToUser.apply(name).stream())
+                .findFirst()
+                .ifPresent(objection -> LOG.warn("this cluster has users, but {}", objection));
     }
 
     @Override
