@@ -16,6 +16,8 @@ module dev.huck.raft.runtime {
     exports dev.huck.raft.core.engine to
             dev.huck.raft.core,
             dev.huck.raft.testkit;
+    exports dev.huck.raft.core.engine.clock to
+            dev.huck.raft.core;
     exports dev.huck.raft.core.engine.reply to
             dev.huck.raft.core;
     exports dev.huck.raft.core.group to
@@ -63,6 +65,8 @@ module dev.huck.raft.runtime {
 
     // The testkit's exhaustive search reads the fields of the consensus state by reflection.
     opens dev.huck.raft.core.model.cluster to
+            dev.huck.raft.testkit;
+    opens dev.huck.raft.core.model.entry to
             dev.huck.raft.testkit;
     opens dev.huck.raft.core.model.message to
             dev.huck.raft.testkit;

@@ -98,6 +98,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import dev.huck.raft.api.TimeCorrection;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine of the Redis clone: the keys, their values and the Redis commands that work on them. */
@@ -402,6 +403,12 @@ public final class CloneMachine implements Machine, ShortReads, UnescapedErrors 
             }
             eviction.evict(context);
         });
+    }
+
+    @Override
+    public void timeCorrected(WriteContext context, TimeCorrection correction) throws IOException {
+        stream.moveDeadline(correction);
+        stream.tick(context, () -> database.ttlCorrector().correct(context, correction));
     }
 
     @Override

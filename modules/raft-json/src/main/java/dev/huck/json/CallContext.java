@@ -125,7 +125,8 @@ public final class CallContext {
     }
 
     /**
-     * Like {@link #schedule(Class, Duration, ScheduledCall)}, for a point in replicated time.
+     * Like {@link #schedule(Class, Duration, ScheduledCall)}, for a date. The call is due when the {@linkplain
+     * ReadContext#wallTime time of day} reaches that date, also if the clocks are set in between.
      *
      * @param service the service's interface
      * @param time when the call is due; a time in the past counts as the time of the running write
@@ -134,7 +135,7 @@ public final class CallContext {
      * @return the timer's id
      */
     public static <T> long schedule(Class<T> service, Instant time, ScheduledCall<T> call) {
-        return schedule(service, Duration.between(write().now(), time), call);
+        return timers().schedule(write(), service, time, call);
     }
 
     /**

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import dev.huck.raft.api.TimeCorrection;
 import org.jspecify.annotations.Nullable;
 
 /** The replicated outcomes of the calls that had an idempotency key. Keys are hashed, so their length costs no memory. */
@@ -126,6 +127,13 @@ final class IdempotencyKeys {
                 && !byExpiry.element().equals(byKey.get(byExpiry.element().key()))) {
             byExpiry.remove();
         }
+    }
+
+    /** Returns these keys without the age that a jump of the time would give them. */
+    IdempotencyKeys moved(TimeCorrection correction) {
+        return new IdempotencyKeys(byKey.values().stream()
+                .map(old -> new Outcome(old.key(), old.call(), correction.move(old.expiry()), old.reply()))
+                .toList());
     }
 
     long nextTick() {

@@ -70,7 +70,7 @@ final class ServiceCommands {
 
     void setPeerProtocol(int inUse) {
         protocol = inUse;
-        executor.timers().useReserve(inUse >= KEYS_PROTOCOL);
+        executor.timers().setPeerProtocol(inUse);
     }
 
     /** Only a command that is being routed has a caller, so the errors of these checks never become a logged result. */

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import dev.huck.raft.api.TimeCorrection;
 import org.jspecify.annotations.Nullable;
 
 /** Runs calls on a service's implementation, and holds the state that Huck keeps beside it: timers and idempotency keys. */
@@ -123,8 +124,15 @@ final class ServiceExecutor {
         }
     }
 
-    long nextTick() {
-        return Math.min(timers.nextTick(), keys.nextTick());
+    long nextTick(long leadNanos) {
+        return Math.min(timers.nextTick(leadNanos), keys.nextTick());
+    }
+
+    void moveDeadlines(TimeCorrection correction) {
+        if (correction.nanos() > 0) {
+            timers.queue().moveDelays(correction);
+            keys = keys.moved(correction);
+        }
     }
 
     void tick(WriteContext context) throws IOException {

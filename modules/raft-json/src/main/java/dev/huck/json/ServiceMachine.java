@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import dev.huck.raft.api.TimeCorrection;
 import org.jspecify.annotations.Nullable;
 
 /** A typed service as a state machine. Subclasses save the state. */
@@ -199,7 +200,17 @@ abstract class ServiceMachine
 
     @Override
     public final long nextTick() {
-        return executor.nextTick();
+        return nextTick(0);
+    }
+
+    @Override
+    public final long nextTick(long leadNanos) {
+        return executor.nextTick(leadNanos);
+    }
+
+    @Override
+    public final void timeCorrected(WriteContext context, TimeCorrection correction) {
+        executor.moveDeadlines(correction);
     }
 
     @Override

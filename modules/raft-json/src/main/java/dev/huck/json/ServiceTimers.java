@@ -30,6 +30,9 @@ final class ServiceTimers {
     /** This limit decides what a logged tick does, so changing it would change a replay. */
     static final int MAX_TIMERS_PER_TICK = 100;
 
+    /** From this peer protocol on, a timer for a date follows the time of day. Before, it waits for a replicated time. */
+    static final int DATES_PROTOCOL = 7;
+
     private static final Logger LOG = LoggerFactory.getLogger(ServiceTimers.class);
     private static final Instant END_OF_TIME = Instant.EPOCH.plusNanos(Long.MAX_VALUE);
 
@@ -39,6 +42,8 @@ final class ServiceTimers {
     private TimerQueue queue = new TimerQueue();
     /** False beside released builds, whose limit makes {@code schedule} throw in the middle of a write. */
     private boolean hasReserve;
+
+    private boolean hasDates;
     /** The hash of the current timer's result. Nodes record it, so it must be the same in every build. */
     private int resultHash;
 
@@ -56,8 +61,9 @@ final class ServiceTimers {
         return queue;
     }
 
-    void useReserve(boolean isUsed) {
-        hasReserve = isUsed;
+    void setPeerProtocol(int inUse) {
+        hasReserve = inUse >= ServiceCommands.KEYS_PROTOCOL;
+        hasDates = inUse >= DATES_PROTOCOL;
     }
 
     void afterCall(String method, boolean isTimerCall, int sizeBefore, int bytesBefore) {
@@ -104,6 +110,15 @@ final class ServiceTimers {
     }
 
     <T> long schedule(WriteContext context, Class<T> type, Duration delay, ScheduledCall<T> call) {
+        return schedule(context, type, delay, false, call);
+    }
+
+    <T> long schedule(WriteContext context, Class<T> type, Instant date, ScheduledCall<T> call) {
+        Duration delay = Duration.between(hasDates ? context.wallTime() : context.now(), date);
+        return schedule(context, type, delay, hasDates && !delay.isNegative(), call);
+    }
+
+    private <T> long schedule(WriteContext context, Class<T> type, Duration delay, boolean isDate, ScheduledCall<T> call) {
         Instant now = context.now();
         if (delay.compareTo(Duration.between(now, END_OF_TIME)) >= 0) {
             throw new CommandException("ERR a timer must be due before " + END_OF_TIME);
@@ -111,8 +126,8 @@ final class ServiceTimers {
         Command command = CallRecorder.record(service, type, call);
         requireWrite(command).checkScheduled(command, context.version());
         // No timer is due before the present, so one that schedules itself again can't keep the others waiting.
-        long due = context.nanos() + (delay.isNegative() ? 0 : delay.toNanos());
-        return hasReserve ? queue.addUsingReserve(due, command) : queue.add(due, command);
+        long due = context.nanos() - (isDate ? context.leadNanos() : 0) + (delay.isNegative() ? 0 : delay.toNanos());
+        return hasReserve ? queue.addUsingReserve(due, isDate, command) : queue.add(due, command);
     }
 
     boolean cancel(long id) {
@@ -127,13 +142,13 @@ final class ServiceTimers {
             Timer timer = each.next();
             ServiceMethod method = Objects.requireNonNull(service.find(timer.command()));
             long call = Hashes.of(Hashes.of(method.name()), method.parameters().hash(timer.command(), hashedPaths));
-            part.add(Hashes.of(Hashes.of(timer.id(), timer.due()), call));
+            part.add(Hashes.of(Hashes.of(timer.isDate() ? -timer.id() : timer.id(), timer.due()), call));
         }
     }
 
-    long nextTick() {
-        Timer first = queue.first();
-        return first == null ? Long.MAX_VALUE : first.due();
+    long nextTick(long leadNanos) {
+        Timer first = queue.first(leadNanos);
+        return first == null ? Long.MAX_VALUE : first.dueWith(leadNanos);
     }
 
     /** Runs timers that are due. The timers that those schedule wait for a later tick. */
@@ -146,14 +161,18 @@ final class ServiceTimers {
         }
         long lastId = queue.lastId();
         for (int i = 0; i < limit; i++) {
-            Timer timer = queue.first();
-            if (timer == null || timer.due() > context.nanos() || timer.id() > lastId) {
+            Timer timer = queue.first(context.leadNanos());
+            if (timer == null || !isDue(timer, context) || timer.id() > lastId) {
                 return;
             }
             queue.remove(timer.id());
             String error = run(timer, context, methods);
             outcomes.add(new TimerOutcomes.Outcome(timer.command(), error, error == null ? resultHash : 0));
         }
+    }
+
+    private static boolean isDue(Timer timer, WriteContext context) {
+        return timer.dueWith(context.leadNanos()) <= context.nanos();
     }
 
     /** Returns each outcome only once, because a wrapper may have ticks that it does not pass on. */
@@ -185,10 +204,10 @@ final class ServiceTimers {
      */
     void tickDropped(WriteContext context) {
         long suspects = queue.stream()
+                .filter(timer -> isDue(timer, context))
                 .limit(queue.singleTimerTicks() > 0 ? 1 : MAX_TIMERS_PER_TICK)
-                .filter(timer -> timer.due() <= context.nanos())
                 .count();
-        Timer first = queue.first();
+        Timer first = queue.first(context.leadNanos());
         if (suspects > 1) {
             queue.singleTimerTicks((int) suspects);
         } else if (suspects == 1 && first != null) {

@@ -49,7 +49,7 @@ public final class TestService<T> {
     private TestService(Class<T> type, T implementation, Instant start) {
         this.type = type;
         machine = (ServiceMachine) Machines.of(type, implementation);
-        machine.setPeerProtocol(ServiceCommands.KEYS_PROTOCOL);
+        machine.setPeerProtocol(ServiceTimers.DATES_PROTOCOL);
         service = ServiceInterface.of(type);
         nanos = Duration.between(Instant.EPOCH, start).toNanos();
     }

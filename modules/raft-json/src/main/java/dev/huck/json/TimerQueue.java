@@ -14,13 +14,16 @@ import java.util.NavigableSet;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import dev.huck.raft.api.TimeCorrection;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state of a service's timers: the pending calls, in order of time and then id.
+ * The replicated state of a service's timers: the pending calls, in order of time and then id. The timers for dates have an order
+ * of their own, because they follow the time of day.
  *
  * <p>The encoded form is: the length of the rest (4 bytes), the last id (8), {@link #singleTimerTicks} (4), and for each
- * timer its id (8), its time (8) and its command as in a log entry. While methods are refused, {@link #REFUSED_METHODS}, their
+ * timer its id (8; negated for a date), its time (8) and its command as in a log entry. While methods are refused, {@link #REFUSED_METHODS}, their
  * number (4) and their names come first.
  */
 final class TimerQueue {
@@ -41,11 +44,21 @@ final class TimerQueue {
     private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES;
     private static final int TIMER_BYTES = 2 * Long.BYTES;
 
-    /** A pending call, which is due at a replicated time in nanoseconds since the epoch. */
-    record Timer(long id, long due, Command command) {}
+    /**
+     * A pending call.
+     *
+     * @param due in nanoseconds since the epoch
+     * @param isDate whether that is a time of day; otherwise it is a replicated time
+     */
+    record Timer(long id, long due, boolean isDate, Command command) {
+        /** Returns the replicated time at which the call is due, given the lead of that time. */
+        long dueWith(long leadNanos) {
+            return isDate ? Math.min(due, Long.MAX_VALUE - leadNanos) + leadNanos : due;
+        }
+    }
 
-    private final NavigableSet<Timer> inOrder =
-            new TreeSet<>(Comparator.comparingLong(Timer::due).thenComparingLong(Timer::id));
+    private final NavigableSet<Timer> delays = new TreeSet<>(order(0));
+    private final NavigableSet<Timer> dates = new TreeSet<>(order(0));
     private final Map<Long, Timer> byId = new HashMap<>();
     /** The methods that have filled the queue, or added to the full queue. Empty while the queue has room. */
     private final SortedSet<String> refusedMethods = new TreeSet<>();
@@ -84,13 +97,31 @@ final class TimerQueue {
         encoded = null;
     }
 
-    @Nullable
-    Timer first() {
-        return inOrder.isEmpty() ? null : inOrder.first();
+    private static Comparator<Timer> order(long leadNanos) {
+        return Comparator.comparingLong((Timer timer) -> timer.dueWith(leadNanos)).thenComparingLong(Timer::id);
     }
 
+    /** Returns the timer that is due first, given the lead of replicated time. */
+    @Nullable
+    Timer first(long leadNanos) {
+        Timer delay = delays.isEmpty() ? null : delays.first();
+        Timer date = dates.isEmpty() ? null : dates.first();
+        return date == null || (delay != null && order(leadNanos).compare(delay, date) < 0) ? delay : date;
+    }
+
+    /** Returns the timers in the same order on every node. */
     Stream<Timer> stream() {
-        return inOrder.stream();
+        return Stream.concat(delays.stream(), dates.stream());
+    }
+
+    /** Lets no delay count a jump of the time. */
+    void moveDelays(TimeCorrection correction) {
+        List<Timer> before = List.copyOf(delays);
+        delays.clear();
+        for (Timer timer : before) {
+            commandBytes -= timer.command().encodedLength();
+            put(new Timer(timer.id(), correction.move(timer.due()), false, timer.command()));
+        }
     }
 
     /**
@@ -103,19 +134,19 @@ final class TimerQueue {
             throw new CommandException("ERR a service can have at most " + MAX_TIMERS + " pending timers, with "
                     + (MAX_COMMAND_BYTES >> 20) + " MiB of arguments: cancel timers, or let one timer do more work");
         }
-        put(new Timer(++lastId, due, command));
+        put(new Timer(++lastId, due, false, command));
         return lastId;
     }
 
     /** Adds a timer even if the queue is full, so that the running call can finish. Returns the timer's id. */
-    long addUsingReserve(long due, Command command) {
+    long addUsingReserve(long due, boolean isDate, Command command) {
         if (size() >= RESERVE_FACTOR * MAX_TIMERS
                 || command.encodedLength() > RESERVE_FACTOR * MAX_COMMAND_BYTES - commandBytes) {
             // Only an Error makes the cluster undo what the call has changed so far.
             throw new AssertionError(
                     "a call has scheduled timers beyond " + RESERVE_FACTOR + " times the limit of " + limits());
         }
-        put(new Timer(++lastId, due, command));
+        put(new Timer(++lastId, due, isDate, command));
         return lastId;
     }
 
@@ -159,7 +190,7 @@ final class TimerQueue {
     }
 
     private void put(Timer timer) {
-        inOrder.add(timer);
+        (timer.isDate() ? dates : delays).add(timer);
         byId.put(timer.id(), timer);
         commandBytes += timer.command().encodedLength();
         encoded = null;
@@ -171,7 +202,7 @@ final class TimerQueue {
         if (timer == null) {
             return false;
         }
-        inOrder.remove(timer);
+        (timer.isDate() ? dates : delays).remove(timer);
         commandBytes -= timer.command().encodedLength();
         if (!hasReached(1)) {
             refusedMethods.clear();
@@ -188,9 +219,8 @@ final class TimerQueue {
             ByteBuffer out =
                     ByteBuffer.allocate(refused.length + Integer.BYTES + length).put(refused);
             out.putInt(length).putLong(lastId).putInt(singleTimerTicks);
-            for (Timer timer : inOrder) {
-                timer.command().encode(out.putLong(timer.id()).putLong(timer.due()));
-            }
+            stream().forEachOrdered(timer -> timer.command()
+                    .encode(out.putLong(timer.isDate() ? -timer.id() : timer.id()).putLong(timer.due())));
             encoded = out.array();
         }
         return encoded;
@@ -231,7 +261,8 @@ final class TimerQueue {
         queue.singleTimerTicks = content.getInt();
         try {
             while (content.hasRemaining()) {
-                queue.put(new Timer(content.getLong(), content.getLong(), Command.decode(content)));
+                long id = content.getLong();
+                queue.put(new Timer(Math.abs(id), content.getLong(), id < 0, Command.decode(content)));
             }
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             throw new IOException("the saved timers are damaged", e);

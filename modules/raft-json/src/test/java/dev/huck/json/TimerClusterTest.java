@@ -133,7 +133,7 @@ class TimerClusterTest {
     private static void tickWithBug(ServiceMachine real, TermAwareAlarms state, WriteContext context)
             throws IOException {
         TimerQueue queue = real.executor.timers().queue();
-        TimerQueue.Timer first = queue.first();
+        TimerQueue.Timer first = queue.first(0);
         if (first != null && state.lastTickTerm != 0 && state.lastTickTerm != context.term()) {
             queue.add(first.due(), first.command());
         }

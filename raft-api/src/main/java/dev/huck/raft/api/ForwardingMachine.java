@@ -117,6 +117,11 @@ public abstract class ForwardingMachine implements Machine {
     }
 
     @Override
+    public void timeCorrected(WriteContext context, TimeCorrection correction) throws IOException {
+        delegate().timeCorrected(context, correction);
+    }
+
+    @Override
     public Optional<String> notReadyReason() {
         return delegate().notReadyReason();
     }

@@ -169,6 +169,16 @@ public interface Machine extends RedisHooks {
     default void tick(WriteContext context) throws IOException {}
 
     /**
+     * Moves the deadlines that stand for durations, so that a correction of the time ends none of them early. Called through the
+     * log, before any command or tick sees the corrected time. A deadline that is a date stays as it is.
+     *
+     * @param context the log position and the corrected time, the same on every node
+     * @param correction how far the time has jumped
+     * @throws IOException as in {@link Mutation#apply}
+     */
+    default void timeCorrected(WriteContext context, TimeCorrection correction) throws IOException {}
+
+    /**
      * Says that clients should not be sent to this node, such as while the application loads data that it can't serve
      * yet. The reason fails the check {@link Health#DATA}, and so {@code RAFT READY} and {@code /readyz}. The node still
      * executes every command, votes and leads. Called on any thread, so read only a volatile field. Of a node's other

@@ -674,7 +674,8 @@ public final class Options {
 
     /**
      * @return the wall clock. Replicated time follows the majority of the voters' clocks. If the program moves all of them ahead,
-     *     the next command sees that. A clock may jump in either direction; replicated time never goes back. Default: the system clock
+     *     the next command sees that. A clock may jump in either direction; replicated time never goes back. Default: the system
+     *     clock, whose jumps are believed only after a minute
      */
     public InstantSource clock() {
         return values.clock;

@@ -24,6 +24,16 @@ public interface WriteContext extends ReadContext {
     int ordinal();
 
     /**
+     * Whether a majority of the clocks has confirmed the time. If not, the time continues from the last confirmed one, and may be
+     * far from the time of day until it is {@linkplain Machine#timeCorrected corrected}.
+     *
+     * @return the same on every node; false only while the clocks disagree, or have just jumped
+     */
+    default boolean isTimeConfirmed() {
+        return true;
+    }
+
+    /**
      * The command version in use at this entry; the same on every node. See {@link Machine#versions}.
      *
      * @return the version, from 1; every member supported it when it was raised

@@ -53,6 +53,7 @@ public final class Database {
     private final KeyspaceNotifier notifications = new KeyspaceNotifier(this);
     private final KeyReporter keyReporter = new KeyReporter();
     private final ReplicationEffects effects = new ReplicationEffects(this);
+    private final TtlCorrector ttlCorrector = new TtlCorrector(this);
     private final CrossSlotCheck crossSlotCheck = new CrossSlotCheck();
     private final CommandHeapGuard memoryGuard =
             new CommandHeapGuard(this::settings, this::estimatedBytes, this::wastedBytes);
@@ -436,6 +437,10 @@ public final class Database {
         return effects;
     }
 
+    public TtlCorrector ttlCorrector() {
+        return ttlCorrector;
+    }
+
     public CrossSlotCheck crossSlotCheck() {
         return crossSlotCheck;
     }
@@ -805,7 +810,8 @@ public final class Database {
             SortedMap<Integer, DatabaseContents.CapturedContents> databases,
             long[] watchVersions,
             ReplicatedSettings settings,
-            long trackedSince) {
+            long trackedSince,
+            MovableDeadlines movableDeadlines) {
         public void release() {
             databases.values().forEach(DatabaseContents.CapturedContents::release);
         }
@@ -825,7 +831,7 @@ public final class Database {
                 databases.put(number, contents.capture());
             }
         }
-        return new CapturedDatabases(databases, watchVersions.capture(), settings, accessTracker.since());
+        return new CapturedDatabases(databases, watchVersions.capture(), settings, accessTracker.since(), ttlCorrector.capture());
     }
 
     /** Restores the state that a snapshot contains in addition to the keys. */

@@ -120,6 +120,16 @@ public final class ExpiryIndex {
         return due;
     }
 
+    /** Returns the keys whose deadlines lie in a range, both ends included. */
+    List<byte[]> keysBetween(long first, long last) {
+        List<byte[]> keys = new ArrayList<>();
+        order.visit(
+                entry(first, NOTHING),
+                (entry, marked, bytes, offset, length) ->
+                        deadline(entry) <= last && keys.add(Arrays.copyOfRange(entry, Long.BYTES, entry.length)));
+        return keys;
+    }
+
     /** Estimates the mean TTL in milliseconds from evenly spaced keys; 0 if no key has a TTL. */
     public long averageTtl(long nowMillis) {
         long samples = Math.min(order.size(), TTL_SAMPLES);

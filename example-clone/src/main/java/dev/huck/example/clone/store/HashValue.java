@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
+import java.util.Objects;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -223,6 +225,17 @@ public final class HashValue {
         if (deadlines != null) {
             deadlines.set(field, deadline);
         }
+    }
+
+    /** Makes the chosen deadlines later, and returns whether there were any. */
+    boolean moveDeadlines(LongPredicate isChosen, long millis) {
+        HashFieldDeadlines byTime = Objects.requireNonNull(deadlines);
+        List<byte[]> chosen = LongStream.range(0, byTime.size())
+                .filter(rank -> isChosen.test(byTime.nthDeadline(rank)))
+                .mapToObj(byTime::nthField)
+                .toList();
+        chosen.forEach(field -> setDeadline(field, Math.min(MAX_DEADLINE, deadline(field) + millis)));
+        return !chosen.isEmpty();
     }
 
     /** Removes a field and returns its value, or null if the field did not exist. */

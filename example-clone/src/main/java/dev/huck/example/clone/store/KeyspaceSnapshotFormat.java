@@ -30,14 +30,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Version 3 has the same layout, but hashes may have fields with a TTL ({@link HashValue}).
  *
+ * <p>Version 4 ends with the {@link MovableDeadlines}.
+ *
  * <p>A snapshot is written in the lowest version that can hold its data, so that earlier releases can read it.
  */
 public final class KeyspaceSnapshotFormat {
     private static final int FIRST_VERSION = 1;
     private static final int TYPES_VERSION = 2;
+    private static final int FIELD_DEADLINES_VERSION = 3;
 
     /** The newest format version. All earlier versions can be read too. */
-    static final int VERSION = 3;
+    static final int VERSION = 4;
     /** A marker in place of a string length, which announces a value with a type and a deadline. */
     private static final int MARKED = -1;
 
@@ -47,10 +50,12 @@ public final class KeyspaceSnapshotFormat {
     public static void write(Database.CapturedDatabases image, DataOutput out) throws IOException {
         // As soon as the cluster uses command version 2, every key change is recorded, so an empty table means version
         // 1 data.
-        boolean isPlain = image.watchVersions().length == 0
+        boolean hasMovable = !image.movableDeadlines().isEmpty();
+        boolean isPlain = !hasMovable && image.watchVersions().length == 0
                 && image.settings().equals(ReplicatedSettings.DEFAULT)
                 && image.trackedSince() == 0;
-        out.writeInt(isPlain ? FIRST_VERSION : image.hasFieldDeadlines() ? VERSION : TYPES_VERSION);
+        int version = hasMovable ? VERSION : image.hasFieldDeadlines() ? FIELD_DEADLINES_VERSION : TYPES_VERSION;
+        out.writeInt(isPlain ? FIRST_VERSION : version);
         if (isPlain) {
             DatabaseContents.CapturedContents only =
                     Objects.requireNonNull(image.databases().get(0));
@@ -65,6 +70,9 @@ public final class KeyspaceSnapshotFormat {
         for (Map.Entry<String, String> setting : settings.entrySet()) {
             out.writeUTF(setting.getKey());
             out.writeUTF(setting.getValue());
+        }
+        if (hasMovable) {
+            image.movableDeadlines().write(out);
         }
     }
 
@@ -120,6 +128,7 @@ public final class KeyspaceSnapshotFormat {
         long[] changes = readChanges(in);
         long trackedSince = in.readLong();
         database.restore(changes, readSettings(in), trackedSince);
+        database.ttlCorrector().restore(version < VERSION ? new MovableDeadlines() : MovableDeadlines.read(in));
     }
 
     /** Reads what {@link #writeDatabases} has written into empty databases. */

@@ -11,6 +11,7 @@ import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param appliedIndex returns the index that this node's state machine has reached
  * @param program this node's program
  * @param hasGroups tells whether the cluster has further groups, and all its nodes speak protocol 5
+ * @param clock returns what this node tells about its clock
  */
 record PeerRequestHandler(
         Transport transport,
@@ -30,7 +32,8 @@ record PeerRequestHandler(
         IntFunction<VersionReport> versions,
         LongSupplier appliedIndex,
         ProgramSummary program,
-        BooleanSupplier hasGroups) {
+        BooleanSupplier hasGroups,
+        Supplier<String> clock) {
     /** The first protocol version in which a member answers {@link #command}. */
     static final int COMMAND_PROTOCOL = 4;
 
@@ -60,6 +63,11 @@ record PeerRequestHandler(
                 .put(VERSIONS)
                 .putInt(inUse)
                 .flip()));
+    }
+
+    /** Returns a request for a clock. It is a longer request for versions, so that an earlier release answers it, without a clock. */
+    static Message clockRequest() {
+        return Message.valueOf(versions(1).getContent().concat(ByteString.copyFrom(new byte[1])));
     }
 
     /** Returns a request that is answered with a number. Builds before protocol 5 answer with an error. */
@@ -95,7 +103,7 @@ record PeerRequestHandler(
                 frames.accept(bytes.substring(1).toByteArray());
                 yield Message.EMPTY;
             }
-            case VERSIONS -> Message.valueOf(report(bytes.substring(1)).encode());
+            case VERSIONS -> Message.valueOf(bytes.size() > 1 + Integer.BYTES ? clock.get() : report(bytes.substring(1)).encode());
             case APPLIED_INDEX -> Message.valueOf(Long.toString(appliedIndex.getAsLong()));
             case HAS_GROUPS -> Message.valueOf(Boolean.toString(hasGroups.getAsBoolean()));
             case PROGRAM -> Message.valueOf(program.encode());

@@ -61,6 +61,9 @@ final class RatisNode extends AbstractNode {
     /** Null in a replica of a further group. */
     private final @Nullable ClusterInvitationHandler founder;
 
+    /** Null in a replica of a further group. */
+    private final @Nullable RatisClockMessenger clocks;
+
     private volatile @Nullable RatisGroupEngine groups;
     private final AtomicBoolean closing = new AtomicBoolean();
     /** Whether this node was the most recent leader. Used only by {@link #onLeaderElected}. */
@@ -183,14 +186,18 @@ final class RatisNode extends AbstractNode {
                 machine::appliedIndex,
                 program,
                 () -> groupHost().directory().isInUse()
-                        && agreed.configuration().protocol() >= GroupDirectory.EXTENDED_PROTOCOL);
-        this.applier = new RatisStateMachineAdapter(environment, identity, snapshots, links, replication, requests);
+                        && agreed.configuration().protocol() >= GroupDirectory.EXTENDED_PROTOCOL,
+                this::reportClock);
+        RatisReplicatedTime time = new RatisReplicatedTime(
+                environment, host().clock(), () -> agreed.configuration().protocol(), newest == null ? 0 : newest.stamp());
+        this.applier = new RatisStateMachineAdapter(time, identity, snapshots, links, replication, requests);
         applier.setMachine(machine, onDemand);
         Command afterBackup = resources.commandAfterRestore(snapshots).orElse(null);
         RatisServer server = parent == null
                 ? new RatisServer(identity, options, transport.address(), applier)
                 : parent.home().server();
         this.ratis = new RatisDivision(server, identity, options);
+        this.clocks = parent == null ? new RatisClockMessenger(host(), name.store(), ratis, agreed, time) : null;
         this.founder = identity instanceof NodeIdentityFile file
                 ? new ClusterInvitationHandler(options, file, snapshots, this::fail)
                 : null;
@@ -211,6 +218,10 @@ final class RatisNode extends AbstractNode {
         members.wire(parts);
         RatisLogCompactor compactor = new RatisLogCompactor(links, replication::writeEmptyEntry);
         onDemand.scheduler().compactOnRequest(snapshots, compactor::purge);
+    }
+
+    private String reportClock() {
+        return clocks == null ? "" : clocks.report();
     }
 
     private void startNode(NodeIdentityFile file, Supplier<? extends Machine> supplier) throws IOException {
@@ -260,6 +271,9 @@ final class RatisNode extends AbstractNode {
 
     /** @param restart see {@link RatisDivision#needsRestart} */
     private void startServing(EventThread monitor, Runnable restart) {
+        if (clocks != null) {
+            clocks.start();
+        }
         machine.start(ratis.lastIndex());
         startClients();
         host().start(event -> options.listener().ifPresent(listener -> listener.happened(event)));
@@ -268,6 +282,11 @@ final class RatisNode extends AbstractNode {
                         ::checkPeriodically);
         monitor.execute(
                 new MemberVersionPoller(monitor, ratis, agreed, replication::onVersionsReported)::pollPeriodically);
+        monitor.execute(() -> applier.time().checkPeriodically(monitor, () -> {
+            if (ratis.isLeaderReady()) {
+                machine.requestTick();
+            }
+        }));
     }
 
     private void closeAfterFailedStart() throws IOException {

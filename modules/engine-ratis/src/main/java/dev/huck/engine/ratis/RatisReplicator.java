@@ -299,7 +299,9 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
             // This node may be a new leader that is not ready yet; then try again later.
             configurationDirty = server.isLeader();
         } else if (first != null && !agreed.isMember()) {
-            if (requireWired(proposals).write(LogEntryCodec.commands(0, 0, List.of(first)))) {
+            // That command may derive tokens from the time.
+            if (requireWired(parts).applier().time().isClockKnown()
+                    && requireWired(proposals).write(LogEntryCodec.commands(0, 0, List.of(first)))) {
                 afterBackup = null;
             }
         } else {

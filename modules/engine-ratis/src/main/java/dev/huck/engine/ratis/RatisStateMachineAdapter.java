@@ -8,7 +8,6 @@ import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.engine.RequestContext;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
-import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import java.io.IOException;
 import java.util.Collections;
@@ -16,7 +15,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -48,7 +46,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
     private static final long MAX_UNAPPLIED_BYTES =
             Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
 
-    private final NodeEnvironment environment;
+    private final RatisReplicatedTime time;
     private final GroupIdentity identity;
     private final RatisSnapshotStorage snapshots;
     private final SnapshotStore files;
@@ -111,14 +109,14 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
     }
 
     RatisStateMachineAdapter(
-            NodeEnvironment environment,
+            RatisReplicatedTime time,
             GroupIdentity identity,
             SnapshotStore files,
             RatisSnapshotStorage snapshots,
             LogListener events,
             PeerRequestHandler requests) {
         this.requests = requests;
-        this.environment = environment;
+        this.time = time;
         this.identity = identity;
         this.files = files;
         this.snapshots = snapshots;
@@ -138,6 +136,10 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
     /** Makes this replica refuse the leaders of earlier terms. Called before Ratis starts. */
     void startInTerm(long term) {
         minTerm = term;
+    }
+
+    RatisReplicatedTime time() {
+        return time;
     }
 
     boolean isOnDisk() {
@@ -199,10 +201,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
     public TransactionContext startTransaction(RaftClientRequest request) {
         ByteString content = request.getMessage().getContent();
         RatisProposalEnvelope entry = RatisProposalEnvelope.decode(content);
-        LogEntryCodec.stamped(
-                entry.payload(),
-                environment.wallNanos(),
-                ThreadLocalRandom.current().nextLong());
+        time.stamp(entry.payload());
         return TransactionContext.newBuilder()
                 .setStateMachine(this)
                 .setClientRequest(request)
@@ -229,6 +228,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
         awaitMachine();
         RatisProposalEnvelope envelope = envelope(entry);
         LogEntry next = toHuckEntry(entry, envelope);
+        time.onCommitted(next.payload());
         RequestContext context = events.committed(next, envelope);
         unappliedBytes += next.payload().length;
         lastDelivered = new LogPosition(next.index(), next.term());
@@ -240,6 +240,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
     /** Ends the delivery of entries. Otherwise Ratis, while it stops, may wait forever for a closed state machine. */
     synchronized void stopDelivery() {
         closed = true;
+        time.stop();
         notifyAll();
     }
 
@@ -359,6 +360,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
             lastDelivered = position;
             unappliedBytes = 0;
             applied = position.index();
+            time.onSnapshotReceived(received.stamp());
             events.onEntriesSkipped(received.configuration());
             requireWired(machine).restore(position);
         }

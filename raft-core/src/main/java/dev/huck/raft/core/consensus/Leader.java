@@ -1,5 +1,6 @@
 package dev.huck.raft.core.consensus;
 
+import dev.huck.raft.core.model.entry.TimeOfDay;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.RejectionReason;
@@ -70,7 +71,7 @@ final class Leader implements RoleState {
     void open() {
         CoverageMark.JOINT_CONFIGURATION_INHERITED.reachIf(raft.configuration().isJoint());
         replication.open();
-        raft.appendToLog(new LogEntry(firstIndexOfTerm, raft.term, raft.stamped(LogEntryCodec.noop(0), 0, 0)));
+        raft.appendToLog(new LogEntry(firstIndexOfTerm, raft.term, raft.stamped(LogEntryCodec.noop(0), TimeOfDay.UNKNOWN, 0)));
         raft.recovery.elected();
         sendHeartbeat();
         if (raft.applyScheduler.isSuspect()) {
@@ -210,7 +211,7 @@ final class Leader implements RoleState {
         } else {
             byte[] encoded =
                     propose.encoded() == null ? LogEntryCodec.commands(0, 0, propose.commands()) : propose.encoded();
-            byte[] payload = raft.stamped(encoded, propose.wallNanos(), propose.seed());
+            byte[] payload = raft.stamped(encoded, propose.time(), propose.seed());
             LogEntry entry = new LogEntry(raft.log.lastIndex() + 1, raft.term, payload);
             raft.appendToLog(entry);
             proposed.addLast(new long[] {entry.index(), entry.cost()});

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.consensus;
 
+import dev.huck.raft.core.model.entry.TimeOfDay;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.ConfigurationChange;
@@ -169,7 +170,7 @@ final class MembershipChanger {
         promotion = null;
         Raft raft = leading.raft;
         raft.appendToLog(new LogEntry(
-                raft.log.lastIndex() + 1, raft.term, raft.stamped(LogEntryCodec.configuration(0, next), 0, 0)));
+                raft.log.lastIndex() + 1, raft.term, raft.stamped(LogEntryCodec.configuration(0, next), TimeOfDay.UNKNOWN, 0)));
     }
 
     /** Continues a membership change after the commit index has advanced. */

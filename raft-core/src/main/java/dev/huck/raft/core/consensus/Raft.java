@@ -1,5 +1,7 @@
 package dev.huck.raft.core.consensus;
 
+import dev.huck.raft.core.model.entry.ReplicatedTime;
+import dev.huck.raft.core.model.entry.TimeOfDay;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
@@ -424,14 +426,14 @@ public final class Raft {
         return time.newestWallStamp();
     }
 
-    /** Returns by how many nanoseconds replicated time is ahead of the wall clock at a monotonic time. */
-    public long timeLead(long at, long wallNanos) {
-        return time.stamp(wallNanos, at, configuration().protocol()) - wallNanos;
+    /** See {@link ReplicatedTime#leadOver}. */
+    public long timeLead(long at, TimeOfDay wall) {
+        return time.leadOver(wall, at, configuration().protocol());
     }
 
-    /** Whether the log's last entry has recorded quite another lead than the {@link #timeLead} with the same arguments. */
-    public boolean isTimeLeadOutdated(long at, long wallNanos) {
-        return time.isLeadOutdated(wallNanos, at, configuration().protocol());
+    /** See {@link ReplicatedTime#isOutdated}. */
+    public boolean isTimeOutdated(long at, TimeOfDay wall) {
+        return time.isOutdated(wall, at, configuration().protocol());
     }
 
     /**
@@ -586,16 +588,9 @@ public final class Raft {
         time.observe(entry.payload(), now, configurations.current().protocol());
     }
 
-    /**
-     * Gives the payload of this leader's next entry its time; see {@link ReplicatedTime}.
-     *
-     * @param wallNanos the wall clock, nanoseconds since the epoch; 0 if it was not read
-     */
-    byte[] stamped(byte[] payload, long wallNanos, long seed) {
-        int protocol = configuration().protocol();
-        return LogEntryCodec.withLead(
-                LogEntryCodec.stamped(payload, time.stamp(wallNanos, now, protocol), seed),
-                time.lead(wallNanos, now, protocol));
+    /** Gives the payload of this leader's next entry its time; see {@link ReplicatedTime}. */
+    byte[] stamped(byte[] payload, TimeOfDay wall, long seed) {
+        return time.stamped(payload, wall, seed, now, configuration().protocol());
     }
 
     void truncateLog(long from) {

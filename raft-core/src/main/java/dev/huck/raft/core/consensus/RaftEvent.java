@@ -1,5 +1,6 @@
 package dev.huck.raft.core.consensus;
 
+import dev.huck.raft.core.model.entry.TimeOfDay;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
@@ -95,15 +96,20 @@ public sealed interface RaftEvent {
      *
      * @param batch a number chosen by the caller, repeated in {@link RaftEffect.Proposed} or {@link RaftEffect.Rejected}
      * @param commands at least one
-     * @param wallNanos the wall clock, nanoseconds since the epoch
+     * @param time the time of day that the node believes
      * @param seed for the state machine's random numbers
      * @param encoded the commands as {@code LogEntryCodec.commands} encodes them, with any timestamp and seed; the core
      *     takes ownership of the array and sets both. Null to have the core encode the commands, which is slow for long
      *     commands
      */
     @SuppressWarnings("ArrayRecordComponent") // events are never compared
-    record Propose(long batch, List<Command> commands, long wallNanos, long seed, byte @Nullable [] encoded)
+    record Propose(long batch, List<Command> commands, TimeOfDay time, long seed, byte @Nullable [] encoded)
             implements RaftEvent {
+
+        /** Creates a proposal at a confirmed time, in nanoseconds since the epoch. */
+        public Propose(long batch, List<Command> commands, long wallNanos, long seed, byte @Nullable [] encoded) {
+            this(batch, commands, new TimeOfDay(wallNanos, true), seed, encoded);
+        }
 
         @Override
         public void handle(Handler handler) {

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import java.util.SplittableRandom;
+import dev.huck.raft.core.model.entry.TimeOfDay;
+import dev.huck.raft.core.model.entry.ReplicatedTime;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of replicated time when the clocks are set back. */
@@ -21,8 +23,7 @@ class TimeLeadTest {
     private byte[] append(long after, long error) {
         now += after;
         long wall = START + now + error;
-        byte[] payload = LogEntryCodec.withLead(
-                LogEntryCodec.noop(time.stamp(wall, now, protocol)), time.lead(wall, now, protocol));
+        byte[] payload = time.stamped(LogEntryCodec.noop(0), new TimeOfDay(wall, true), 0, now, protocol);
         time.observe(payload, now, protocol);
         return payload;
     }
@@ -45,7 +46,7 @@ class TimeLeadTest {
         int entries = 0;
         for (int minute = 0; minute < 12 * 60; minute++) {
             now += 60 * SECOND;
-            if (time.isLeadOutdated(START + now, now, protocol)) {
+            if (time.isOutdated(new TimeOfDay(START + now, true), now, protocol)) {
                 assertEquals(entries++ == 0, LogEntryCodec.lead(append(0, 0)) > 0);
             }
         }
@@ -66,7 +67,7 @@ class TimeLeadTest {
         time = new ReplicatedTime(LogEntryCodec.stampEnd(last), LogEntryCodec.lead(last), 0);
         assertEquals(
                 LogEntryCodec.wallStamp(last) + 1 + SECOND,
-                time.stamp(0, SECOND, protocol) - time.lead(0, SECOND, protocol));
+                LogEntryCodec.wallStamp(time.stamped(LogEntryCodec.noop(0), TimeOfDay.UNKNOWN, 0, SECOND, protocol)));
     }
 
     @Test

@@ -51,7 +51,7 @@ class CorePackageLayersTest {
             model.coverage model.cluster model.entry model.group model.message
             platform.logging platform.env platform.storage platform.memory platform.jvm
             consensus consensus.invariant
-            engine engine.reply
+            engine engine.clock engine.reply
             server.request server.proxy
             server.acl server.catalog server.session server.feed server.program server.machine server.divergence server.queue server.pubsub
             server.blocking server.forwarding server.proposal server.apply server.connection server.command

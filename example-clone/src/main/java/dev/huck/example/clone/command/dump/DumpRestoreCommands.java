@@ -125,6 +125,9 @@ public final class DumpRestoreCommands {
         long now = ExpiryIndex.now(context);
         long deadline =
                 ttl == 0 ? ExpiryIndex.NONE : options.isAbsolute ? ttl : now + Math.min(ttl, Long.MAX_VALUE - now);
+        if (ttl != 0 && !options.isAbsolute) {
+            database.ttlCorrector().onTtl(context, deadline);
+        }
         byte[] payload = command.bytes(2);
         DumpPayload.checkIntact(payload, CommandVersionGate.acceptsRedis810Payloads(context));
         RestoredValueBuilder builder = new RestoredValueBuilder(context, database.elements());

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import dev.huck.raft.api.TimeCorrection;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,6 +90,13 @@ public final class ReplicationStream {
             tick.apply();
         } else {
             record(context, false, tick);
+        }
+    }
+
+    /** Keeps a jump of the time from ending the stream. */
+    public void moveDeadline(TimeCorrection correction) {
+        if (backlog != null) {
+            lastPingNanos = correction.move(lastPingNanos);
         }
     }
 

@@ -33,6 +33,7 @@ final class HashFieldArguments {
     private int first;
     private int count;
     private long deadline = ExpiryIndex.NONE;
+    private boolean isRelative;
 
     private HashFieldArguments(Command command, int width) {
         this.command = command;
@@ -171,6 +172,7 @@ final class HashFieldArguments {
             throw new CommandException("ERR invalid expire time, must be >= 0");
         }
         deadline = unit.deadline(amount, now, command.name());
+        isRelative = unit.isRelative();
         if (deadline > HashValue.MAX_DEADLINE) {
             throw ExpiryOption.invalid(command.name());
         }
@@ -190,6 +192,10 @@ final class HashFieldArguments {
 
     boolean has(HashFieldFlag flag) {
         return flags.contains(flag);
+    }
+
+    boolean isRelative() {
+        return isRelative;
     }
 
     boolean hasDeadline() {

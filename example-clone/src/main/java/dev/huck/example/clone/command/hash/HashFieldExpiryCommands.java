@@ -120,7 +120,7 @@ public final class HashFieldExpiryCommands {
             if (hash.get(field) == null) {
                 reply.integer(NO_FIELD);
             } else if (arguments.allowsReplacing(hash.deadline(field))) {
-                reply.integer(expire(context, hash, field, arguments.deadline()));
+                reply.integer(expire(context, hash, field, arguments));
                 isChanged = true;
             } else {
                 reply.integer(CONDITION_NOT_MET);
@@ -131,10 +131,14 @@ public final class HashFieldExpiryCommands {
         }
     }
 
-    private static int expire(WriteContext context, HashValue hash, byte[] field, long deadline) {
+    private int expire(WriteContext context, HashValue hash, byte[] field, HashFieldArguments arguments) {
+        long deadline = arguments.deadline();
         if (ExpiryIndex.expiresImmediately(context, deadline)) {
             hash.remove(field);
             return DELETED;
+        }
+        if (arguments.isRelative()) {
+            database.ttlCorrector().onTtl(context, deadline);
         }
         hash.setDeadline(field, deadline);
         return CHANGED;
@@ -180,7 +184,7 @@ public final class HashFieldExpiryCommands {
             byte[] value = hash.get(field);
             ReplyHelpers.bulkOrNil(reply, value);
             if (value != null && arguments.hasDeadline()) {
-                expire(context, hash, field, arguments.deadline());
+                expire(context, hash, field, arguments);
                 isChanged = true;
             } else if (value != null && arguments.has(HashFieldFlag.PERSIST)) {
                 isChanged |= persist(hash, field) == CHANGED;
@@ -206,7 +210,7 @@ public final class HashFieldExpiryCommands {
             byte[] field = arguments.field(i);
             hash.putKeepingDeadline(field, arguments.value(i));
             if (arguments.hasDeadline()) {
-                expire(context, hash, field, arguments.deadline());
+                expire(context, hash, field, arguments);
             } else if (!arguments.has(HashFieldFlag.KEEPTTL)) {
                 persist(hash, field);
             }

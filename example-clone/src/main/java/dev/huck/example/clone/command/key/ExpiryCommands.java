@@ -135,6 +135,9 @@ public final class ExpiryCommands {
 
     private void expire(WriteContext context, Command command, Reply reply, ExpiryOption time) {
         long deadline = time.deadline(command.integer(1), ExpiryIndex.now(context), command.name());
+        if (time.isRelative()) {
+            database.ttlCorrector().onTtl(context, deadline);
+        }
         byte[] key = command.bytes(0);
         StoredValue value = database.find(context, key);
         if (value == null || !ExpireConditions.of(command).allow(deadline, value.deadline())) {

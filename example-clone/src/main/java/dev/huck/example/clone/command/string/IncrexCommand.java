@@ -87,6 +87,9 @@ final class IncrexCommand {
             database.remove(context, key);
             return;
         }
+        if (setsDeadline && options.isRelative()) {
+            database.ttlCorrector().onTtl(context, value.deadline());
+        }
         database.set(context, key, value);
         KeyspaceNotifier notifications = database.notifications();
         notifications.skipDerivedEvents();

@@ -95,6 +95,10 @@ final class IncrexOptions {
         }
     }
 
+    boolean isRelative() {
+        return time != null && time.isRelative();
+    }
+
     /** Whether the command gives a key with this expiry time a new one. */
     boolean setsDeadline(long current) {
         return time != null && !(keepsExistingDeadline && current != ExpiryIndex.NONE);

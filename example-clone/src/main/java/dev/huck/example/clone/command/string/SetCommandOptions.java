@@ -121,6 +121,10 @@ final class SetCommandOptions {
         return time != null || persists;
     }
 
+    boolean isRelative() {
+        return time != null && time.isRelative();
+    }
+
     /**
      * Returns the expiry time that the client requested, or {@link ExpiryIndex#NONE}.
      *

@@ -125,7 +125,7 @@ public final class StringCommands {
     }
 
     private void set(WriteContext context, Command command, SetCommandOptions options, Reply reply) {
-        long deadline = options.deadline(ExpiryIndex.now(context));
+        long deadline = deadline(context, options);
         byte[] key = command.bytes(0);
         StoredValue old = database.find(context, key);
         if (options.returnsOld()) {
@@ -142,6 +142,14 @@ public final class StringCommands {
         } else {
             ReplyHelpers.bulkOrNil(reply, replied);
         }
+    }
+
+    private long deadline(WriteContext context, SetCommandOptions options) {
+        long deadline = options.deadline(ExpiryIndex.now(context));
+        if (options.isRelative()) {
+            database.ttlCorrector().onTtl(context, deadline);
+        }
+        return deadline;
     }
 
     private void digest(ReadContext context, Command command, Reply reply) {
@@ -164,6 +172,7 @@ public final class StringCommands {
 
     private void setExpiring(WriteContext context, Command command, Reply reply, ExpiryOption time) {
         long deadline = deadline(command, time, ExpiryIndex.now(context));
+        database.ttlCorrector().onTtl(context, deadline);
         database.set(
                 context, command.bytes(0), new StoredValue(StoredValue.DataType.STRING, deadline, command.bytes(2)));
         reply.ok();
@@ -199,7 +208,7 @@ public final class StringCommands {
         }
         byte[] string = value.content(StoredValue.DataType.STRING);
         SetCommandOptions options = SetCommandOptions.ofGetex(command);
-        long deadline = options.deadline(ExpiryIndex.now(context));
+        long deadline = deadline(context, options);
         boolean hasOrGets = deadline != ExpiryIndex.NONE || value.deadline() != ExpiryIndex.NONE;
         if (options.changesDeadline() && hasOrGets) {
             database.set(context, key, value.withDeadline(deadline));
@@ -236,7 +245,7 @@ public final class StringCommands {
     private void msetEx(WriteContext context, Command command, Reply reply) {
         int end = pairsEnd(command);
         SetCommandOptions options = SetCommandOptions.ofMsetex(command, end);
-        long deadline = options.deadline(ExpiryIndex.now(context));
+        long deadline = deadline(context, options);
         for (int i = 1; i < end; i += 2) {
             if (!options.allowsReplacing(context, database.peek(context, command.bytes(i)))) {
                 reply.integer(0);

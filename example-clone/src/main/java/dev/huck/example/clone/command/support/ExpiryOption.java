@@ -25,6 +25,11 @@ public enum ExpiryOption {
         this.isRelative = isRelative;
     }
 
+    /** Whether the client gives a TTL, and not a date. */
+    public boolean isRelative() {
+        return isRelative;
+    }
+
     /** Returns the expiry option that an argument names, or null if the argument is not an expiry option. */
     public static @Nullable ExpiryOption of(Command command, int argument) {
         for (ExpiryOption option : ALL) {

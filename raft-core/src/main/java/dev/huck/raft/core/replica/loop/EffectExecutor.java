@@ -122,7 +122,7 @@ final class EffectExecutor implements RaftEffect.Handler {
         group.registration.configurationChanged(configuration);
         group.settings.warnIfOverridden(configuration);
         if (group.clocks != null) {
-            group.clocks.poll();
+            group.clocks.poller().poll();
         }
         group.writer.setDurability(configuration.settings().durability());
         // The clients of a replica that leaves its group are routed to another replica. A joining node first receives

@@ -9,7 +9,7 @@ import dev.huck.raft.core.model.message.MemberStatusMessage;
 import dev.huck.raft.core.model.message.PeerMessage;
 import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.model.message.TransportMessage;
-import dev.huck.raft.core.replica.monitor.ClockPoller;
+import dev.huck.raft.core.replica.monitor.ClockMessenger;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
 import dev.huck.raft.core.replica.wire.PeerEnvelope;
 
@@ -91,7 +91,7 @@ final class PeerMessageRouter implements PeerMessage.Handler {
 
     @Override
     public void on(MemberStatusMessage.StatusRequest question) {
-        if (group.clocks != null && ClockPoller.isForClock(question.call())) {
+        if (group.clocks != null && ClockMessenger.isForClock(question.call())) {
             group.clocks.onRequest(question, sender, group.raft.role());
         } else {
             group.statusPoller.onQuestion(question, sender, group.raft.role());
@@ -100,7 +100,7 @@ final class PeerMessageRouter implements PeerMessage.Handler {
 
     @Override
     public void on(MemberStatusMessage.StatusReply answer) {
-        if (group.clocks != null && ClockPoller.isForClock(answer.call())) {
+        if (group.clocks != null && ClockMessenger.isForClock(answer.call())) {
             group.clocks.onReply(answer);
             return;
         }

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.replica.loop;
 
+import dev.huck.raft.core.model.entry.TimeOfDay;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.NodeEvent;
 import dev.huck.raft.api.Options;
@@ -20,7 +21,7 @@ import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.replica.membership.JoinClusterIdCheck;
-import dev.huck.raft.core.replica.monitor.ClockProblems;
+import dev.huck.raft.core.engine.clock.ClockProblems;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
 import dev.huck.raft.core.replica.peer.ClusterContactAddresses;
 import dev.huck.raft.core.replica.peer.InboundMessageLimiter;
@@ -90,7 +91,7 @@ public final class RaftEventLoop {
             executeEffects();
             announceIncarnation(INCARNATION_ANNOUNCEMENTS);
             if (group.clocks != null) {
-                group.clocks.start();
+                group.clocks.poller().start();
                 host.problems().add(new ClockProblems(host.clock(), environment::nanoTime, () -> view.configuration()
                         .protocol()));
             }
@@ -323,12 +324,10 @@ public final class RaftEventLoop {
     }
 
     private void reportTimeLead() {
-        long wall = host.clock().agreedNanos();
+        TimeOfDay wall = host.clock().read();
         long now = environment.nanoTime();
-        host.clock().setLead(this, wall == 0 ? 0 : raft.timeLead(now, wall));
-        // Without an entry, an idle group's reads and its archive would keep the time from before the clocks were set
-        // back.
-        if (wall != 0 && raft.role() == Role.LEADER && raft.isTimeLeadOutdated(now, wall)) {
+        host.clock().setLead(this, raft.timeLead(now, wall));
+        if (raft.role() == Role.LEADER && raft.isTimeOutdated(now, wall)) {
             group.machine.requestTick();
         }
     }
@@ -363,7 +362,7 @@ public final class RaftEventLoop {
         group.registration.stop();
         group.bootstrap.stop();
         if (group.clocks != null) {
-            group.clocks.stop();
+            group.clocks.poller().stop();
         }
         host.clock().setLead(this, 0);
         Consumer<@Nullable HuckException> end = hung -> {

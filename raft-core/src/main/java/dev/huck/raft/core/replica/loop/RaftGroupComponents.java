@@ -34,7 +34,7 @@ import dev.huck.raft.core.replica.membership.LeadershipTransfers;
 import dev.huck.raft.core.replica.membership.MemberStatusPoller;
 import dev.huck.raft.core.replica.membership.MembershipRequestHandler;
 import dev.huck.raft.core.replica.membership.SelfRegistration;
-import dev.huck.raft.core.replica.monitor.ClockPoller;
+import dev.huck.raft.core.replica.monitor.ClockMessenger;
 import dev.huck.raft.core.replica.monitor.EventLoopObserver;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
 import dev.huck.raft.core.replica.monitor.RecoveryProgressLogger;
@@ -83,7 +83,7 @@ final class RaftGroupComponents {
     final MemberStatusPoller statusPoller;
 
     /** Null except in the default group, which compares the clocks for the whole node. */
-    final @Nullable ClockPoller clocks;
+    final @Nullable ClockMessenger clocks;
 
     final PeerTransportCaller peerTransports;
     final SnapshotCoordinator snapshotCoordinator;
@@ -221,7 +221,7 @@ final class RaftGroupComponents {
                 cluster::reportedMetrics,
                 host.environment().wallNanos());
         this.clocks = replica == null
-                ? new ClockPoller(environment, thread, peers, raft, host.clock(), versions.protocolMax())
+                ? new ClockMessenger(environment, thread, peers, raft, host.clock(), versions.protocolMax())
                 : null;
         this.peerTransports = new PeerTransportCaller(host, thread, peers, machine::appliedIndex);
         this.shutdown = new GracefulShutdown(

@@ -94,7 +94,7 @@ final class RaftReplicator implements Replicator {
                 new RaftEvent.Propose(
                         ++lastBatch,
                         List.of(),
-                        group.host.clock().agreedNanos(),
+                        group.host.clock().read(),
                         environment.random().nextLong(),
                         proposal.payload()));
         LogPosition last = raft.last();

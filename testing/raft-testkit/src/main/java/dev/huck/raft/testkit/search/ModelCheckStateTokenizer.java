@@ -52,6 +52,7 @@ final class ModelCheckStateTokenizer {
             "RaftLog.sizes",
             "ReplicatedTime.newest",
             "ReplicatedTime.newestAt",
+            "ReplicatedTime.isNewestConfirmed",
             "Member.nodeId",
             "Member.address");
     /**

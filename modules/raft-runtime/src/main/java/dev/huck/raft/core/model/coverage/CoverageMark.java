@@ -25,6 +25,10 @@ public enum CoverageMark {
     // ---- clocks
 
     OWN_CLOCK_OUTVOTED("a node believes other clocks than its own"),
+    CLOCKS_DISAGREE("a node serves on a time that no majority of the clocks confirms"),
+    CLOCK_JUMP_IGNORED("the clocks jump and return before a node believes them"),
+    CLOCK_JUMP_BELIEVED("a node believes a jump of the clocks after its delay"),
+    DEADLINES_MOVED("deadlines move with the correction of an unconfirmed time"),
     TIME_LEAD_RECORDED("a leader records that replicated time is ahead of the clocks"),
 
     // ---- replication and truncation

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encodes and decodes the payload of a log entry: type (1 byte), the leader's timestamp (8: nanoseconds since the
  * epoch), its random seed (8), then the content. Numbers are big-endian. If the type has the bit {@code 0x40}, the
- * entry has its {@link #lead} in place of the seed.
+ * entry has its {@link #lead} in place of the seed. The bit {@code 0x20} says that its time is {@linkplain #isTimeConfirmed not confirmed}.
  *
  * <p>The content of an entry of commands is their count (4), then for each command a kind byte and the command itself.
  * In a client session (see {@link SessionTag}) the tag comes before the command. A forwarded command begins
@@ -31,7 +31,11 @@ public final class LogEntryCodec {
     /** The first version of the protocol in which an entry may have a {@link #lead}. */
     public static final int LEAD_PROTOCOL = 6;
 
+    /** The first version of the protocol in which an entry can say that its time is not confirmed. */
+    public static final int UNCONFIRMED_TIME_PROTOCOL = 7;
+
     private static final int HEADER = 17;
+    private static final int HAS_UNCONFIRMED_TIME = 0x20;
     private static final int HAS_LEAD = 0x40;
 
     /** Replaces a dropped command: the engine ignores an engine command that it does not know. */
@@ -50,7 +54,7 @@ public final class LogEntryCodec {
      * @return one of this class's constants
      */
     public static byte type(byte[] payload) {
-        return (byte) (payload[0] & ~HAS_LEAD);
+        return (byte) (payload[0] & ~(HAS_LEAD | HAS_UNCONFIRMED_TIME));
     }
 
     /**
@@ -102,6 +106,17 @@ public final class LogEntryCodec {
         if (lead > 0) {
             ByteBuffer.wrap(payload).put(0, (byte) (payload[0] | HAS_LEAD)).putLong(9, lead);
         }
+        return payload;
+    }
+
+    /** Whether a majority of the clocks had confirmed the time of an entry of commands. */
+    public static boolean isTimeConfirmed(byte[] payload) {
+        return (payload[0] & HAS_UNCONFIRMED_TIME) == 0;
+    }
+
+    /** Marks the time of a payload that has not been appended to a log yet as unconfirmed, and returns the same payload. */
+    public static byte[] withUnconfirmedTime(byte[] payload) {
+        payload[0] = (byte) (payload[0] | HAS_UNCONFIRMED_TIME);
         return payload;
     }
 

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.platform.env;
 
+import dev.huck.raft.core.model.entry.TimeOfDay;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -11,6 +12,19 @@ public final class ClusterClock {
     /** A clock that gains less on the monotonic clock has not {@linkplain #hasJumped jumped}. */
     public static final long MIN_JUMP_NANOS = 50_000_000;
 
+    /** Clocks that differ by no more than this agree, and a time that is off by no more is corrected at once. */
+    public static final long TOLERANCE_NANOS = 1_000_000_000L;
+
+    /**
+     * The result of comparing the clocks.
+     *
+     * @param offset the believed time minus the monotonic time
+     * @param skew how far the node's own clock is ahead of that time
+     * @param isDisputed whether no majority of the clocks has confirmed any time
+     * @param jump how far the majority of the clocks has jumped, while the node does not believe that yet; otherwise 0
+     */
+    public record Estimate(long offset, long skew, boolean isDisputed, long jump) {}
+
     private static final long OWN = Long.MIN_VALUE;
     private static final long UNKNOWN = Long.MIN_VALUE + 1;
 
@@ -20,10 +34,9 @@ public final class ClusterClock {
     /** For each replica, how far its replicated time is ahead of this clock. */
     private final Map<Object, Long> leads = new ConcurrentHashMap<>();
 
-    /** The believed time minus the monotonic time, or one of the constants. */
-    private volatile long offset = OWN;
+    /** Its offset may be one of the constants. */
+    private volatile Estimate estimate = new Estimate(OWN, 0, false, 0);
 
-    private volatile long skew;
     private volatile Runnable compare = () -> {};
 
     public ClusterClock(NodeEnvironment environment) {
@@ -31,9 +44,25 @@ public final class ClusterClock {
         this.isCustom = environment.hasCustomClock();
     }
 
-    /** Returns the time in nanoseconds since the epoch; 0 while a starting node knows no clock but its own. */
+    /** Returns the time for a log entry. If the node's own clock has jumped, the time is unconfirmed until the next comparison. */
+    public TimeOfDay read() {
+        Estimate known = estimate;
+        if (known.offset == OWN) {
+            return new TimeOfDay(environment.wallNanos(), true);
+        }
+        if (known.offset == UNKNOWN) {
+            return TimeOfDay.UNKNOWN;
+        }
+        boolean hasMoved = Math.abs(ownClockGain(known)) > TOLERANCE_NANOS;
+        if (hasMoved) {
+            compare.run();
+        }
+        return new TimeOfDay(environment.nanoTime() + known.offset, !hasMoved && !known.isDisputed && known.jump == 0);
+    }
+
+    /** Returns the time in nanoseconds since the epoch, confirmed or not; 0 while a starting node knows no clock but its own. */
     public long agreedNanos() {
-        long known = offset;
+        long known = estimate.offset;
         return known == OWN ? environment.wallNanos() : known == UNKNOWN ? 0 : environment.nanoTime() + known;
     }
 
@@ -44,8 +73,8 @@ public final class ClusterClock {
     }
 
     /** Whether {@link #agreedNanos} has a time. */
-    public boolean isAgreed() {
-        return offset != UNKNOWN;
+    public boolean isKnown() {
+        return estimate.offset != UNKNOWN;
     }
 
     /**
@@ -53,14 +82,21 @@ public final class ClusterClock {
      * moves the clocks of all its nodes expects its next command to see that time, so commands wait for the result.
      */
     public boolean hasJumped() {
-        long known = isCustom ? offset : OWN;
-        boolean hasJumped = known != OWN
-                && known != UNKNOWN
-                && environment.wallNanos() - environment.nanoTime() - known - skew > MIN_JUMP_NANOS;
+        boolean hasJumped = isCustom && ownClockGain() > MIN_JUMP_NANOS;
         if (hasJumped) {
             compare.run();
         }
         return hasJumped;
+    }
+
+    /** Returns how much the node's own clock has gained on the monotonic clock since the last comparison. */
+    public long ownClockGain() {
+        Estimate known = estimate;
+        return known.offset == OWN || known.offset == UNKNOWN ? 0 : ownClockGain(known);
+    }
+
+    private long ownClockGain(Estimate known) {
+        return environment.wallNanos() - environment.nanoTime() - known.offset - known.skew;
     }
 
     /** Sets the thread-safe task that has the clocks compared soon. */
@@ -70,29 +106,27 @@ public final class ClusterClock {
 
     /** Has no time until another method sets one. */
     public void awaitAgreement() {
-        offset = UNKNOWN;
+        estimate = new Estimate(UNKNOWN, 0, false, 0);
     }
 
     /** Follows the node's own clock, also when that jumps. */
     public void followOwnClock() {
-        offset = OWN;
-        skew = 0;
+        estimate = new Estimate(OWN, 0, false, 0);
     }
 
-    /**
-     * Follows the monotonic clock from an agreed time on.
-     *
-     * @param agreedOffset the time minus the monotonic time
-     * @param ownSkew how far the node's own clock is ahead of that time
-     */
-    public void follow(long agreedOffset, long ownSkew) {
-        offset = agreedOffset;
-        skew = ownSkew;
+    /** Follows the monotonic clock from an estimated time on. */
+    public void follow(Estimate latest) {
+        estimate = latest;
+    }
+
+    /** Returns the result of the last comparison. Its offset has a meaning only if {@link #follow} has set it. */
+    public Estimate estimate() {
+        return estimate;
     }
 
     /** Returns by how many nanoseconds the node's own clock was ahead at the last comparison; negative if it was behind. */
     public long skewNanos() {
-        return skew;
+        return estimate.skew;
     }
 
     /** Records how far a replica's replicated time is ahead of this clock; 0 also when the replica stops. */

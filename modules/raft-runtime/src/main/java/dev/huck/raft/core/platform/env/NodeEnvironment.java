@@ -34,6 +34,11 @@ public interface NodeEnvironment extends AutoCloseable {
         return false;
     }
 
+    /** Returns how long a jump of the wall clocks must last until a running node believes it. */
+    default long clockJumpDelayNanos() {
+        return hasCustomClock() ? 0 : 60_000_000_000L;
+    }
+
     /** Returns a number that is equal for nodes that read the very same wall clock; 0 if no other node does. */
     default long clockId() {
         return 0;

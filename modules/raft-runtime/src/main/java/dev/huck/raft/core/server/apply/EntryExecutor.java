@@ -1,5 +1,6 @@
 package dev.huck.raft.core.server.apply;
 
+import dev.huck.raft.api.TimeCorrection;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.spi.LogEntry;
@@ -83,7 +84,8 @@ final class EntryExecutor {
             state.blockedCommands().clear();
         }
         writes.beginEntry(entry);
-        long nanos = LogEntryCodec.stamp(entry.payload());
+        // Only an entry of commands can correct an unconfirmed time, because deadlines must move with it.
+        long nanos = state.clients().time().isConfirmed() ? LogEntryCodec.stamp(entry.payload()) : 0;
         byte type = LogEntryCodec.type(entry.payload());
         try {
             switch (type) {
@@ -135,9 +137,9 @@ final class EntryExecutor {
         EntryCommandReader calls = LogEntryCodec.reader(entry.payload());
         int version = state.configuration().machine();
         context.version(version);
-        long lead = LogEntryCodec.lead(entry.payload());
-        context.lead(lead);
-        state.setTimeLead(lead); // A read that runs just before the first command has this entry's time.
+        // A read that runs just before the first command has this entry's time.
+        TimeCorrection correction = state.advanceTime(entry.payload());
+        context.time(state.clients().time());
         context.beginEntry(
                 entry.index(),
                 entry.term(),
@@ -146,6 +148,9 @@ final class EntryExecutor {
                 LogEntryCodec.seed(entry.payload()),
                 state.readContext().appliedNanos());
         int engineCommands = 0;
+        if (correction != null) {
+            correctTime(correction);
+        }
         for (int ordinal = 0; next(calls); ordinal++) {
             Command command = calls.command();
             if (version < versions.oldest() && (!calls.isEngineCommand() || InternalLogCommands.isTick(command))) {
@@ -176,6 +181,18 @@ final class EntryExecutor {
             state.written(entry.index());
         }
         return true;
+    }
+
+    private void correctTime(TimeCorrection correction) throws StateMachineFault {
+        CoverageMark.DEADLINES_MOVED.reachIf(correction.nanos() > 0);
+        state.sessions().moveDeadlines(correction);
+        state.blockedCommands().moveDeadlines(correction);
+        context.moveTo(0);
+        writes.correctTime(state.machine(), context, correction);
+        if (context.hasPendingEffects()) {
+            waker.processEffects(context);
+            listener.onEffectsProcessed();
+        }
     }
 
     private static boolean next(EntryCommandReader calls) throws StateMachineFault {

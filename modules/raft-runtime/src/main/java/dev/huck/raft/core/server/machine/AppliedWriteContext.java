@@ -33,6 +33,7 @@ public final class AppliedWriteContext implements WriteContext {
     private long entryStamp;
     private long nanos;
     private long leadNanos;
+    private boolean isTimeConfirmed = true;
     private long seed;
     private int version = 1;
     private ExecutionObserver observer = new ExecutionObserver();
@@ -88,9 +89,10 @@ public final class AppliedWriteContext implements WriteContext {
         version = inUse;
     }
 
-    /** Sets the {@link #leadNanos} of the following commands. */
-    public void lead(long nanos) {
-        leadNanos = nanos;
+    /** Sets {@link #leadNanos} and {@link #isTimeConfirmed} for the following commands. */
+    public void time(AppliedTime time) {
+        leadNanos = time.lead();
+        isTimeConfirmed = time.isConfirmed();
     }
 
     /**
@@ -359,6 +361,11 @@ public final class AppliedWriteContext implements WriteContext {
     @Override
     public long leadNanos() {
         return leadNanos;
+    }
+
+    @Override
+    public boolean isTimeConfirmed() {
+        return isTimeConfirmed;
     }
 
     @Override

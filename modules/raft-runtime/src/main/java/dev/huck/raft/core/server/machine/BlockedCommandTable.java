@@ -1,5 +1,6 @@
 package dev.huck.raft.core.server.machine;
 
+import dev.huck.raft.api.TimeCorrection;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -107,6 +108,14 @@ public final class BlockedCommandTable {
         }
         bytes -= removed.cost();
         return true;
+    }
+
+    /** Lets no command count a jump of the time as waiting time. */
+    public void moveDeadlines(TimeCorrection correction) {
+        List<BlockedCommand> before = List.copyOf(all.values());
+        clear();
+        before.forEach(each -> add(new BlockedCommand(
+                each.id(), each.command(), correction.move(each.deadline()), each.topics(), each.keptBytes())));
     }
 
     /** Removes all blocked commands. */

@@ -24,7 +24,7 @@ import java.util.Map;
  * @param groups the other groups; empty except in the default group
  * @param restoreHold whether a restored cluster waits for its release
  * @param schemas the schemas of the members' programs
- * @param timeLead how far replicated time is ahead of the clocks
+ * @param time how far replicated time is ahead of the clocks, and whether they have confirmed it
  * @param feed the emitted events and their consumers
  */
 public record ReplicatedClientState(
@@ -35,7 +35,7 @@ public record ReplicatedClientState(
         AppliedGroupDirectory groups,
         RestoreHold restoreHold,
         SchemaTable schemas,
-        AppliedTimeLead timeLead,
+        AppliedTime time,
         ReplicatedFeed feed) {
     /** Marks a {@link SnapshotWithTimers}. The section has no content: it only makes older builds refuse the file. */
     private static final byte TIMERS_FORMAT = 'T';
@@ -55,7 +55,7 @@ public record ReplicatedClientState(
                 new AppliedGroupDirectory(GroupDirectory.EMPTY),
                 new RestoreHold(false),
                 new SchemaTable(),
-                new AppliedTimeLead(0),
+                new AppliedTime(AppliedTime.Captured.INITIAL),
                 new ReplicatedFeed());
     }
 
@@ -68,9 +68,9 @@ public record ReplicatedClientState(
             GroupDirectory groups,
             boolean isHeld,
             SchemaTable schemas,
-            long timeLead,
+            AppliedTime.Captured time,
             Snapshot feed) {
-        /** Writes the groups, the hold, the lead, the feed, the schemas, the subscriber counts, the users, the blocked commands and the sessions, in this order. */
+        /** Writes the groups, the hold, the time, the feed, the schemas, the subscriber counts, the users, the blocked commands and the sessions, in this order. */
         public void writeTo(DataOutput out) throws IOException {
             writeTo(out, false);
         }
@@ -79,7 +79,7 @@ public record ReplicatedClientState(
         void writeTo(DataOutput out, boolean hasTimers) throws IOException {
             GroupDirectoryCodec.write(groups, out);
             RestoreHold.write(isHeld, out);
-            AppliedTimeLead.write(timeLead, out);
+            time.writeTo(out);
             feed.writeTo(out);
             if (hasTimers) {
                 out.writeByte(TIMERS_FORMAT);
@@ -101,7 +101,7 @@ public record ReplicatedClientState(
                 groups.get(),
                 restoreHold.isHeld(),
                 schemas.capture(),
-                timeLead.get(),
+                time.capture(),
                 feed.capture());
     }
 
@@ -123,8 +123,13 @@ public record ReplicatedClientState(
             format = in.readByte();
         }
         long timeLead = 0;
-        if (format == AppliedTimeLead.FORMAT) {
+        if (format == AppliedTime.LEAD_FORMAT) {
             timeLead = in.readLong();
+            format = in.readByte();
+        }
+        long unconfirmedAt = 0;
+        if (format == AppliedTime.UNCONFIRMED_FORMAT) {
+            unconfirmedAt = in.readLong();
             format = in.readByte();
         }
         ReplicatedFeed feed = new ReplicatedFeed();
@@ -163,7 +168,7 @@ public record ReplicatedClientState(
                 new AppliedGroupDirectory(groups),
                 new RestoreHold(isHeld),
                 schemas,
-                new AppliedTimeLead(timeLead),
+                new AppliedTime(new AppliedTime.Captured(timeLead, unconfirmedAt)),
                 feed);
     }
 }

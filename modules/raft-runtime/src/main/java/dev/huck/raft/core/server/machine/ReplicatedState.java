@@ -1,5 +1,6 @@
 package dev.huck.raft.core.server.machine;
 
+import dev.huck.raft.api.TimeCorrection;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
@@ -221,10 +222,15 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
         commandApplied(toIndex, stamp);
     }
 
-    /** Records the lead of the last command. Other entries leave it, as their leader may not have read a clock. */
-    public void setTimeLead(long nanos) {
-        clients.timeLead().set(nanos);
-        readPoint.setLead(nanos);
+    /**
+     * Records what an entry of commands says about its time. Other entries say nothing, as their leader may not have read a clock.
+     *
+     * @return null unless the entry corrects or confirms an unconfirmed time
+     */
+    public @Nullable TimeCorrection advanceTime(byte[] payload) {
+        TimeCorrection correction = clients.time().advance(payload, readPoint.appliedNanos());
+        readPoint.setLead(clients.time().lead());
+        return correction;
     }
 
     /** Applies a configuration entry. If it raises the version, it may {@linkplain AddedState replace} the instance. */
@@ -449,7 +455,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
         if (machines.disk() != null) {
             with.feed().events().useDiskStateDefault();
         }
-        readPoint.setLead(with.timeLead().get());
+        readPoint.setLead(with.time().lead());
         use(restored.configuration(), fresh);
         digest.begin(index, restored.digest());
         machine = fresh;

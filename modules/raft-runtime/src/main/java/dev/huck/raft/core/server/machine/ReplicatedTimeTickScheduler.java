@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Advances replicated time while there are no writes, by writing a tick command to the log. The leader writes a tick
- * when a state machine timer is due or a blocked command times out. Any node writes a tick when one of its reads
+ * when a state machine timer is due, when a blocked command times out, and while the time is unconfirmed. Any node writes a tick when one of its reads
  * depends on the current time. State machine thread only, unless stated otherwise.
  */
 public final class ReplicatedTimeTickScheduler {
@@ -109,8 +109,11 @@ public final class ReplicatedTimeTickScheduler {
         return Math.max(wall - lastReplicatedTime, environment.nanoTime() - lastChangedAt);
     }
 
-    /** Returns the cluster's clock on the scale of replicated time. */
+    /** Returns the cluster's clock on the scale of replicated time; 0 while the time in the log is unconfirmed. */
     private long clockWithLead() {
+        if (!state.clients().time().isConfirmed()) {
+            return 0; // The clock may have been corrected, but the deadlines move only with the next entry.
+        }
         // A clock that has jumped may be right, so a read that depends on the time waits for a tick.
         return (clock.hasJumped() ? environment.wallNanos() : clock.agreedNanos())
                 + state.readContext().leadNanos();
@@ -157,7 +160,9 @@ public final class ReplicatedTimeTickScheduler {
 
     private long nextDeadline() {
         BlockedCommand first = state.blockedCommands().firstToExpire();
-        long firstTimeout = first == null ? Long.MAX_VALUE : first.deadline();
+        long firstTimeout = Math.min(
+                first == null ? Long.MAX_VALUE : first.deadline(),
+                state.clients().time().nextTick());
         try {
             return Math.min(
                     firstTimeout, state.machine().nextTick(state.readContext().leadNanos()));

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.server.machine;
 
+import dev.huck.raft.api.TimeCorrection;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.DroppedTickHandler;
@@ -284,6 +285,35 @@ public final class WriteExecutor {
         }
         reportOutcome(InternalLogCommands.TICK, context, isCompleted ? null : "it throws an exception", timersOfTick);
         return isCompleted;
+    }
+
+    /** Lets the state machine move its deadlines. That is a step of its own, so that the members can drop it if it throws an error. */
+    public void correctTime(Machine machine, AppliedWriteContext context, TimeCorrection correction)
+            throws StateMachineFault {
+        Policy policy = policies.beginStep();
+        if (policy == Policy.DROP) {
+            outcomes.dropped(policies.currentNumber());
+            return;
+        }
+        boolean isCompleted = policy == Policy.NORMAL
+                ? runCorrection(machine, context, correction)
+                : runOnLargeStack(policy, () -> runCorrection(machine, context, correction));
+        reportOutcome(InternalLogCommands.TICK, context, isCompleted ? null : "it throws an exception", 0);
+    }
+
+    private static boolean runCorrection(Machine machine, AppliedWriteContext context, TimeCorrection correction)
+            throws StateMachineFault {
+        try {
+            machine.timeCorrected(context, correction);
+            return true;
+        } catch (UncheckedIOException e) {
+            throw new StateMachineFault(e);
+        } catch (RuntimeException e) {
+            LOG.error("the machine's timeCorrected() failed at index {}, on every node", context.index(), e);
+            return false;
+        } catch (Throwable e) {
+            throw new StateMachineFault(e);
+        }
     }
 
     private static void reportDroppedTick(Machine machine, AppliedWriteContext context) throws StateMachineFault {

@@ -269,10 +269,10 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
 
     /**
      * Whether writes wait because a node that has just started knows no time yet. They would get the time at which the cluster
-     * stopped, and their keys would expire as soon as the time is known. Writes also wait after a {@linkplain ClusterClock#hasJumped jump}.
+     * stopped, as an unconfirmed time. Writes also wait after a {@linkplain ClusterClock#hasJumped jump}.
      */
     private boolean awaitsClock(long now) {
-        if (writes.isEmpty() || (clock.isAgreed() && !clock.hasJumped())) {
+        if (writes.isEmpty() || (clock.isKnown() && !clock.hasJumped())) {
             awaitsClockSince = writes.isEmpty() ? awaitsClockSince : null;
             return false;
         }

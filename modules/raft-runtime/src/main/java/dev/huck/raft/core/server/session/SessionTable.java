@@ -1,5 +1,6 @@
 package dev.huck.raft.core.server.session;
 
+import dev.huck.raft.api.TimeCorrection;
 import dev.huck.raft.core.model.cluster.SessionLimits;
 import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.entry.SessionId;
@@ -195,6 +196,11 @@ public final class SessionTable {
             }
         }
         bytes += session.cost() - before;
+    }
+
+    /** Lets no session count a jump of the time as idle time. */
+    public void moveDeadlines(TimeCorrection correction) {
+        sessions.values().forEach(session -> session.touch(correction.move(session.usedAt())));
     }
 
     /** Removes the sessions that have been idle for too long, measured in replicated time. */

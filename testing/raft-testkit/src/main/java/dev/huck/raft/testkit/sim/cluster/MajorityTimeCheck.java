@@ -21,8 +21,11 @@ public final class MajorityTimeCheck {
     /** The hosts' clocks start up to two seconds apart. */
     private static final long TOLERANCE_NANOS = 3 * SECOND;
 
-    /** How long the nodes may take to compare their clocks again. */
-    private static final long SETTLING_NANOS = 6 * SECOND;
+    /** How long a jump of the clocks must last until a simulated node believes it. */
+    static final long JUMP_DELAY_NANOS = 2 * SECOND;
+
+    /** How long the nodes may take to compare their clocks again, and to believe them. */
+    private static final long SETTLING_NANOS = 6 * SECOND + 3 * JUMP_DELAY_NANOS;
 
     private final SimWorld world;
     private final List<SimHost> hosts;

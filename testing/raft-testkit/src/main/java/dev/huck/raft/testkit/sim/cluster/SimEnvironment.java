@@ -74,6 +74,12 @@ class SimEnvironment implements NodeEnvironment {
         return process.host().wall(world.now());
     }
 
+    /** A run is too short for the real delay. */
+    @Override
+    public long clockJumpDelayNanos() {
+        return MajorityTimeCheck.JUMP_DELAY_NANOS;
+    }
+
     @Override
     public String bootId() {
         return process.host().bootId();

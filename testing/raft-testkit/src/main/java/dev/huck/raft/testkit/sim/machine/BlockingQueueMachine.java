@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import dev.huck.raft.api.TimeCorrection;
 import java.util.stream.Collectors;
 
 /**
@@ -117,6 +118,11 @@ public final class BlockingQueueMachine implements Machine {
     @Override
     public void tick(WriteContext context) {
         queues.values().forEach(queue -> queue.values().removeIf(deadline -> deadline <= context.nanos()));
+    }
+
+    @Override
+    public void timeCorrected(WriteContext context, TimeCorrection correction) {
+        queues.values().forEach(queue -> queue.replaceAll((element, deadline) -> correction.move(deadline)));
     }
 
     @Override

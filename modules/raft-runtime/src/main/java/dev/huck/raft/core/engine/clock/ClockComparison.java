@@ -1,5 +1,6 @@
-package dev.huck.raft.core.replica.monitor;
+package dev.huck.raft.core.engine.clock;
 
+import dev.huck.raft.core.platform.env.ClusterClock;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -59,8 +60,19 @@ final class ClockComparison {
         if (voters.size() < majority) {
             return offset;
         }
-        long[] lows = voters.values().stream().mapToLong(Range::low).sorted().toArray();
-        long[] highs = voters.values().stream().mapToLong(Range::high).sorted().toArray();
-        return new Range(lows[lows.length - majority], highs[majority - 1]).clamp(offset);
+        return new Range(lows()[size() - majority], highs()[majority - 1]).clamp(offset);
+    }
+
+    /** Whether a majority says that it is at least some time, and a majority that it is at most about that time. */
+    boolean isConclusive(int majority) {
+        return size() >= majority && lows()[majority - 1] - highs()[size() - majority] <= ClusterClock.TOLERANCE_NANOS;
+    }
+
+    private long[] lows() {
+        return voters.values().stream().mapToLong(Range::low).sorted().toArray();
+    }
+
+    private long[] highs() {
+        return voters.values().stream().mapToLong(Range::high).sorted().toArray();
     }
 }

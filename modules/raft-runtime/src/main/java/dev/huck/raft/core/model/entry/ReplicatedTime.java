@@ -1,7 +1,6 @@
-package dev.huck.raft.core.consensus;
+package dev.huck.raft.core.model.entry;
 
 import dev.huck.raft.core.model.coverage.CoverageMark;
-import dev.huck.raft.core.model.entry.LogEntryCodec;
 
 /**
  * Chooses the timestamps of a leader's entries. Replicated time follows the wall clock, never goes back and never stands
@@ -9,8 +8,11 @@ import dev.huck.raft.core.model.entry.LogEntryCodec;
  *
  * <p>From {@linkplain LogEntryCodec#LEAD_PROTOCOL protocol 6} on, it then runs a tenth slower until the wall clock has caught
  * up, and each entry records the lead that remains. Nothing that waits for a duration ends early because of that.
+ *
+ * <p>A time that the clocks have not confirmed never sets the time of day back. From {@linkplain
+ * LogEntryCodec#UNCONFIRMED_TIME_PROTOCOL protocol 7} on, its entries say that it is unconfirmed.
  */
-final class ReplicatedTime {
+public final class ReplicatedTime {
     /** While time is ahead, it loses this fraction of the time that passes. */
     private static final int SLOWDOWN = 10;
 
@@ -30,9 +32,10 @@ final class ReplicatedTime {
     private long newestAt;
 
     private long lead;
+    private boolean isNewestConfirmed = true;
 
     /** Starts without the time that has passed since the log's last entry, which only a wall clock can tell. */
-    ReplicatedTime(long end, long lead, long now) {
+    public ReplicatedTime(long end, long lead, long now) {
         this.end = end;
         this.newest = end;
         this.newestAt = now;
@@ -40,43 +43,61 @@ final class ReplicatedTime {
     }
 
     /** Takes note of an entry that is appended to the log. */
-    void observe(byte[] payload, long now, int protocol) {
+    public void observe(byte[] payload, long now, int protocol) {
         observe(LogEntryCodec.stamp(payload), now, protocol);
         end = Math.max(end, LogEntryCodec.stampEnd(payload));
         lead = LogEntryCodec.lead(payload);
+        isNewestConfirmed = LogEntryCodec.isTimeConfirmed(payload);
     }
 
     /** Takes note of a timestamp, such as that of a snapshot which replaces the log. */
-    void observe(long stamp, long now, int protocol) {
+    public void observe(long stamp, long now, int protocol) {
         end = Math.max(end, stamp);
         newest = Math.max(stamp, newest + leastAdvance(now, protocol));
         newestAt = now;
     }
 
+    /** Gives the payload of the next entry its time and its seed, and returns the same payload. */
+    public byte[] stamped(byte[] payload, TimeOfDay time, long seed, long now, int protocol) {
+        boolean setsBack = wallStamp(0, now, protocol) - time.nanos() > MIN_CORRECTION_NANOS;
+        long wall = setsBack && !time.isConfirmed() ? 0 : time.nanos();
+        long stamp = stamp(wall, now, protocol);
+        long nextLead = stamp - wallStamp(wall, now, protocol);
+        CoverageMark.TIME_LEAD_RECORDED.reachIf(nextLead > 0);
+        LogEntryCodec.withLead(LogEntryCodec.stamped(payload, stamp, seed), nextLead);
+        return isMarked(time, protocol) && LogEntryCodec.type(payload) == LogEntryCodec.COMMANDS
+                ? LogEntryCodec.withUnconfirmedTime(payload)
+                : payload;
+    }
+
+    private static boolean isMarked(TimeOfDay time, int protocol) {
+        return !time.isConfirmed() && protocol >= LogEntryCodec.UNCONFIRMED_TIME_PROTOCOL;
+    }
+
+    /** Returns by how many nanoseconds replicated time is ahead of a time of day; 0 unless that time is confirmed. */
+    public long leadOver(TimeOfDay time, long now, int protocol) {
+        return time.isConfirmed() ? stamp(time.nanos(), now, protocol) - time.nanos() : 0;
+    }
+
     /**
-     * Returns the next entry's timestamp.
-     *
-     * @param wall the wall clock, nanoseconds since the epoch; 0 if it was not read
+     * Whether an idle group needs an entry, because a lead has appeared or vanished, or because the clocks doubt the time. Otherwise
+     * its reads and its archive would keep the time from before the clocks were set back, and a correction would move no deadlines.
      */
-    long stamp(long wall, long now, int protocol) {
+    public boolean isOutdated(TimeOfDay time, long now, int protocol) {
+        if (!time.isConfirmed()) {
+            return time.nanos() != 0 && isNewestConfirmed && isMarked(time, protocol);
+        }
+        long actual = leadOver(time, now, protocol);
+        return recordsLead(protocol) && (actual - lead > 2 * MIN_CORRECTION_NANOS || (actual == 0 && lead > 0));
+    }
+
+    /** @param wall the wall clock, nanoseconds since the epoch; 0 if it was not read */
+    private long stamp(long wall, long now, int protocol) {
         long wallStamp = wallStamp(wall, now, protocol);
         long unslowed = newest + (now - newestAt);
         long continued =
                 unslowed - wallStamp > MAX_REMOVED_LEAD_NANOS ? unslowed : newest + leastAdvance(now, protocol);
         return Math.max(end, Math.max(wallStamp, continued));
-    }
-
-    /** Returns the lead of an entry that gets its {@link #stamp} with the same arguments. */
-    long lead(long wall, long now, int protocol) {
-        long next = stamp(wall, now, protocol) - wallStamp(wall, now, protocol);
-        CoverageMark.TIME_LEAD_RECORDED.reachIf(next > 0);
-        return next;
-    }
-
-    /** Whether a lead has appeared or vanished since the newest entry, so that another entry should record that. */
-    boolean isLeadOutdated(long wall, long now, int protocol) {
-        long actual = stamp(wall, now, protocol) - wall;
-        return recordsLead(protocol) && (actual - lead > 2 * MIN_CORRECTION_NANOS || (actual == 0 && lead > 0));
     }
 
     private long wallStamp(long wall, long now, int protocol) {
@@ -98,7 +119,7 @@ final class ReplicatedTime {
     }
 
     /** Returns the wall time of the newest entry. */
-    long newestWallStamp() {
+    public long newestWallStamp() {
         return end - lead;
     }
 }

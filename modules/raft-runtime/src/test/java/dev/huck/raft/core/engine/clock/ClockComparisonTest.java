@@ -1,4 +1,4 @@
-package dev.huck.raft.core.replica.monitor;
+package dev.huck.raft.core.engine.clock;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,4 +1,4 @@
-package dev.huck.raft.core.replica.monitor;
+package dev.huck.raft.core.engine.clock;
 
 import dev.huck.raft.api.NodeProblem;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
@@ -12,7 +12,7 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Reports a node's clock that the majority contradicts, and replicated time that is ahead of the clocks. Thread-safe. */
+/** Reports clocks that disagree or have jumped, and replicated time that is ahead of the clocks. Thread-safe. */
 public final class ClockProblems implements ProblemSources.Source {
     private static final Duration MAX_SKEW = Duration.ofMillis(500);
     private static final Duration MAX_LEAD = Duration.ofSeconds(2);
@@ -35,14 +35,9 @@ public final class ClockProblems implements ProblemSources.Source {
     @Override
     public synchronized List<NodeProblem> find(String self) {
         List<NodeProblem> problems = new ArrayList<>();
-        Duration skew = Duration.ofNanos(clock.skewNanos());
-        if (skew.abs().compareTo(MAX_SKEW) > 0) {
-            problems.add(new NodeProblem(
-                    NodeProblem.Kind.CLOCK,
-                    self,
-                    "the clock of " + self + " is " + describe(skew.abs())
-                            + (skew.isNegative() ? " behind" : " ahead of")
-                            + " the cluster's time, and is ignored: set it, for example with NTP"));
+        String doubt = describeDoubt(self, clock.estimate());
+        if (doubt != null) {
+            problems.add(new NodeProblem(NodeProblem.Kind.CLOCK, self, doubt));
         }
         Duration lead = Duration.ofNanos(clock.leadNanos());
         if (isReported(lead)) {
@@ -53,6 +48,27 @@ public final class ClockProblems implements ProblemSources.Source {
                             + " were set back: " + remedy(lead)));
         }
         return problems;
+    }
+
+    private static @Nullable String describeDoubt(String self, ClusterClock.Estimate estimate) {
+        boolean isSkewed = Math.abs(estimate.skew()) > MAX_SKEW.toNanos();
+        if (estimate.jump() != 0) {
+            return "the clocks that " + self + " goes by have jumped, and are " + describeOffset(estimate.jump())
+                    + " the cluster's time: they are believed after a minute, so set them now if they are wrong";
+        }
+        if (estimate.isDisputed()) {
+            return "the clocks that " + self + " can read disagree, and no majority says which is right. Its own is "
+                    + (isSkewed ? describeOffset(estimate.skew()) : "at") + " the unconfirmed time that the cluster"
+                    + " uses: check the clocks of all nodes, and start those that are down";
+        }
+        return isSkewed
+                ? "the clock of " + self + " is " + describeOffset(estimate.skew())
+                        + " the cluster's time, and is ignored: set it, for example with NTP"
+                : null;
+    }
+
+    private static String describeOffset(long nanos) {
+        return describe(Duration.ofNanos(nanos).abs()) + (nanos < 0 ? " behind" : " ahead of");
     }
 
     private boolean isReported(Duration lead) {
