@@ -54,6 +54,8 @@ module dev.huck.raft.runtime {
     exports dev.huck.raft.core.runtime to
             dev.huck.raft.core,
             dev.huck.raft.testkit;
+    exports dev.huck.raft.core.server.acl to
+            dev.huck.raft.core;
     exports dev.huck.raft.core.server.machine to
             dev.huck.raft.core;
     exports dev.huck.raft.core.server.feed to

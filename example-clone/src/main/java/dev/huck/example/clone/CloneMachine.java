@@ -84,6 +84,7 @@ import dev.huck.raft.api.ReplicationInfo;
 import dev.huck.raft.api.Sharding;
 import dev.huck.raft.api.ShortReads;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.TimeCorrection;
 import dev.huck.raft.api.UnescapedErrors;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
@@ -98,7 +99,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import dev.huck.raft.api.TimeCorrection;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine of the Redis clone: the keys, their values and the Redis commands that work on them. */

@@ -132,10 +132,12 @@ class ShardedNodeTest {
 
     /** Restores a backup, and returns why that has failed; empty if the keys are there. */
     private String refusalOf(Path backup) {
-        Options options = options("from-" + backup.getFileName()).restore(backup).build();
+        Options options =
+                options("from-" + backup.getFileName()).restore(backup).build();
         try (Node node = Node.open(options, CloneMachine::new);
                 Client client = node.client()) {
-            await().atMost(TIMEOUT).until(() -> ask(client, "exists", "a", "b", "c").equals(new Result.Int(3)));
+            await().atMost(TIMEOUT)
+                    .until(() -> ask(client, "exists", "a", "b", "c").equals(new Result.Int(3)));
             return "";
         } catch (HuckException.StartFailed e) {
             return String.valueOf(e.getMessage());

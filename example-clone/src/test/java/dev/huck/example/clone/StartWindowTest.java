@@ -12,7 +12,6 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.testkit.cluster.TestCluster;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +53,11 @@ class StartWindowTest {
         for (int node = 0; node < nodes; node++) {
             Node each = cluster.node(node);
             Await.until("the card", () -> "4111"
-                    .equals(each.client().send("GET", "card").toCompletableFuture().join().asString()));
+                    .equals(each.client()
+                            .send("GET", "card")
+                            .toCompletableFuture()
+                            .join()
+                            .asString()));
             each.snapshot().toCompletableFuture().join();
         }
         return cluster;

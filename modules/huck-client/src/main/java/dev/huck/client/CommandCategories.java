@@ -62,7 +62,10 @@ final class CommandCategories {
     /** Whether a command is {@code RAFT GROUP USE}, or stands for it, as the coordinator's {@code ENTER} does. */
     boolean selectsGroup(Command command) {
         return selections.contains(command.name())
-                || (command.name().equals("raft") && command.count() > 1 && command.is(0, "group") && command.is(1, "use"));
+                || (command.name().equals("raft")
+                        && command.count() > 1
+                        && command.is(0, "group")
+                        && command.is(1, "use"));
     }
 
     private static Set<String> names(Result.Array array) {

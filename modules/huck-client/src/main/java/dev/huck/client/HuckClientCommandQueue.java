@@ -33,10 +33,11 @@ import org.jspecify.annotations.Nullable;
 final class HuckClientCommandQueue {
     private static final Answer CLOSED = ReplyClassifier.notExecuted("the client is closed");
     private static final Answer NO_REPLY = ReplyClassifier.unknown("no reply in time");
-    private static final Answer GROUP_NOT_SELECTED = ReplyClassifier.refused(new Result.Error(
-            "ERR not done: this client was told to select a group, which would last only until it reconnects: build a new client with HuckClient.builder().group(name)"));
-    private static final Answer DATABASE_NOT_SELECTED = ReplyClassifier.refused(new Result.Error(
-            "ERR not done: this client's last SELECT has failed; send a valid SELECT"));
+    private static final Answer GROUP_NOT_SELECTED = ReplyClassifier.refused(
+            new Result.Error(
+                    "ERR not done: this client was told to select a group, which would last only until it reconnects: build a new client with HuckClient.builder().group(name)"));
+    private static final Answer DATABASE_NOT_SELECTED = ReplyClassifier.refused(
+            new Result.Error("ERR not done: this client's last SELECT has failed; send a valid SELECT"));
     private static final int MAX_PENDING_COMMANDS = 100_000;
     private static final long TICK_MILLIS = 20;
     private static final long MIN_BACKOFF_MILLIS = 5;

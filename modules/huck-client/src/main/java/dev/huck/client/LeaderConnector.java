@@ -206,8 +206,10 @@ final class LeaderConnector {
         }
         CompletionStage<Result> reads = node.send("COMMAND", "LIST", "FILTERBY", "ACLCAT", "read");
         CompletionStage<Result> blocking = node.send("COMMAND", "LIST", "FILTERBY", "ACLCAT", "blocking");
-        CompletionStage<Void> selections = node.send("COMMAND", "LIST", "FILTERBY", "SELECTS", "GROUP").thenAccept(categories::updateSelections);
-        return withTimeout(node, reads.thenAcceptBoth(blocking, categories::update).thenCompose(done -> selections))
+        CompletionStage<Void> selections =
+                node.send("COMMAND", "LIST", "FILTERBY", "SELECTS", "GROUP").thenAccept(categories::updateSelections);
+        return withTimeout(
+                        node, reads.thenAcceptBoth(blocking, categories::update).thenCompose(done -> selections))
                 .thenApply(updated -> node);
     }
 

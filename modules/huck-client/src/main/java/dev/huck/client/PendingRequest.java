@@ -132,7 +132,10 @@ final class PendingRequest {
 
     /** Whether the last {@code SELECT} before this request has failed, or may have. */
     boolean followsFailedSelect() {
-        return lastSelect != null && lastSelect.isDone() && (lastSelect.isCompletedExceptionally() || lastSelect.join().result().isError());
+        return lastSelect != null
+                && lastSelect.isDone()
+                && (lastSelect.isCompletedExceptionally()
+                        || lastSelect.join().result().isError());
     }
 
     /** Returns the database that the request has selected, given its result; empty if it has selected none. */

@@ -77,7 +77,8 @@ record ResolvedSettings(
         found.values().forEach(value -> mistakes.collect(() -> requireDecodable(value)));
         // An empty value usually comes from a variable that was not set, and must not switch a protection off.
         new LinkedHashMap<>(found).forEach((name, value) -> {
-            if ((syntax.isSecret(name) || Setting.isProtection(name)) && value.value().isBlank()) {
+            if ((syntax.isSecret(name) || Setting.isProtection(name))
+                    && value.value().isBlank()) {
                 mistakes.add(new UsageException(value.name() + " is empty; give it a value, or leave it out"));
                 found.remove(name);
             }

@@ -233,7 +233,8 @@ class DockerAndKubernetesFilesTest {
         assertEquals("db-0.db.shop.svc", at(endpoint, "tlsConfig.serverName"));
         assertEquals(Map.of("name", "db", "key", "metrics"), at(endpoint, "basicAuth.password"));
         assertTrue(helmTemplate("prometheus.podMonitor=true", 0).contains("METRICS_PASSWORD"));
-        assertFalse(helmTemplate("prometheus.podMonitor=true,prometheus.secret=own", 0).contains("METRICS_PASSWORD"));
+        assertFalse(helmTemplate("prometheus.podMonitor=true,prometheus.secret=own", 0)
+                .contains("METRICS_PASSWORD"));
     }
 
     @Test
@@ -247,7 +248,15 @@ class DockerAndKubernetesFilesTest {
         List<String> pods = IntStream.range(0, 105).mapToObj(i -> "db-" + i).toList();
         List<String> claims = pods.stream().skip(3).map(pod -> "data-" + pod).toList();
         assertEquals(
-                Map.of("statefulsets/scale", List.of("db"), "pods", pods, "pods/eviction", pods, "persistentvolumeclaims", claims),
+                Map.of(
+                        "statefulsets/scale",
+                        List.of("db"),
+                        "pods",
+                        pods,
+                        "pods/eviction",
+                        pods,
+                        "persistentvolumeclaims",
+                        claims),
                 names);
     }
 

@@ -267,8 +267,19 @@ class ServerSettingsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "auth", "auth-file", "peer-secret", "peer-secret-file", "peer-secret-before", "peer-secret-before-file", "tls-cert", "tls-key",
-        "tls-ca", "tls-keystore", "tls-keystore-password", "tls-truststore", "tls-truststore-password-file"
+        "auth",
+        "auth-file",
+        "peer-secret",
+        "peer-secret-file",
+        "peer-secret-before",
+        "peer-secret-before-file",
+        "tls-cert",
+        "tls-key",
+        "tls-ca",
+        "tls-keystore",
+        "tls-keystore-password",
+        "tls-truststore",
+        "tls-truststore-password-file"
     })
     void emptySecretOrTlsFileIsRefusedFromEverySource(String name, @TempDir Path folder) throws IOException {
         String isEmpty = " is empty; give it a value, or leave it out";
@@ -282,7 +293,8 @@ class ServerSettingsTest {
 
     @Test
     void emptySecretIsRefusedFromTheLauncherAndFromRedisFiles(@TempDir Path folder) throws IOException {
-        assertEquals("--auth is empty; give it a value, or leave it out", refusal("", Map.of("HUCK_ARGUMENT_AUTH", "")));
+        assertEquals(
+                "--auth is empty; give it a value, or leave it out", refusal("", Map.of("HUCK_ARGUMENT_AUTH", "")));
         Path file = Files.writeString(folder.resolve("redis.conf"), "requirepass \"\"");
         assertEquals(file + ":1: requirepass is empty; give it a value, or leave it out", refusal("--config " + file));
         assertEquals("HUCK_CONFIG '': a path is needed", refusal("", Map.of("HUCK_CONFIG", "")));

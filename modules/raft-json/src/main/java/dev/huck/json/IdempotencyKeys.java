@@ -2,6 +2,7 @@ package dev.huck.json;
 
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.StateChecksum;
+import dev.huck.raft.api.TimeCorrection;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
-import dev.huck.raft.api.TimeCorrection;
 import org.jspecify.annotations.Nullable;
 
 /** The replicated outcomes of the calls that had an idempotency key. Keys are hashed, so their length costs no memory. */

@@ -9,6 +9,7 @@ import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.StateChecksum;
+import dev.huck.raft.api.TimeCorrection;
 import dev.huck.raft.api.WriteContext;
 import java.io.IOException;
 import java.time.Duration;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import dev.huck.raft.api.TimeCorrection;
 import org.jspecify.annotations.Nullable;
 
 /** Runs calls on a service's implementation, and holds the state that Huck keeps beside it: timers and idempotency keys. */

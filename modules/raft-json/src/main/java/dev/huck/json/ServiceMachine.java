@@ -11,6 +11,7 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.RecreationAware;
 import dev.huck.raft.api.SchemaAware;
+import dev.huck.raft.api.TimeCorrection;
 import dev.huck.raft.api.TimerOutcomes;
 import dev.huck.raft.api.VersionAware;
 import dev.huck.raft.api.VersionRange;
@@ -23,7 +24,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import dev.huck.raft.api.TimeCorrection;
 import org.jspecify.annotations.Nullable;
 
 /** A typed service as a state machine. Subclasses save the state. */

@@ -118,7 +118,8 @@ final class ServiceTimers {
         return schedule(context, type, delay, hasDates && !delay.isNegative(), call);
     }
 
-    private <T> long schedule(WriteContext context, Class<T> type, Duration delay, boolean isDate, ScheduledCall<T> call) {
+    private <T> long schedule(
+            WriteContext context, Class<T> type, Duration delay, boolean isDate, ScheduledCall<T> call) {
         Instant now = context.now();
         if (delay.compareTo(Duration.between(now, END_OF_TIME)) >= 0) {
             throw new CommandException("ERR a timer must be due before " + END_OF_TIME);

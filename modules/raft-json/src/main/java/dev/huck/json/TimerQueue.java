@@ -2,6 +2,7 @@ package dev.huck.json;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.TimeCorrection;
 import java.io.DataInput;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
@@ -9,13 +10,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import dev.huck.raft.api.TimeCorrection;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,7 +98,8 @@ final class TimerQueue {
     }
 
     private static Comparator<Timer> order(long leadNanos) {
-        return Comparator.comparingLong((Timer timer) -> timer.dueWith(leadNanos)).thenComparingLong(Timer::id);
+        return Comparator.comparingLong((Timer timer) -> timer.dueWith(leadNanos))
+                .thenComparingLong(Timer::id);
     }
 
     /** Returns the timer that is due first, given the lead of replicated time. */
@@ -220,7 +221,8 @@ final class TimerQueue {
                     ByteBuffer.allocate(refused.length + Integer.BYTES + length).put(refused);
             out.putInt(length).putLong(lastId).putInt(singleTimerTicks);
             stream().forEachOrdered(timer -> timer.command()
-                    .encode(out.putLong(timer.isDate() ? -timer.id() : timer.id()).putLong(timer.due())));
+                    .encode(out.putLong(timer.isDate() ? -timer.id() : timer.id())
+                            .putLong(timer.due())));
             encoded = out.array();
         }
         return encoded;

@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
  * Decides whether to admit a connection that has sent a peer's greeting. A refusal is sent as a line of text that the
  * other side can log.
  */
-record PeerAdmission(ConnectionHandlerFactory handlers, ConnectionSlot slot, SocketChannel channel) implements InboundLink {
+record PeerAdmission(ConnectionHandlerFactory handlers, ConnectionSlot slot, SocketChannel channel)
+        implements InboundLink {
     private static final Logger log = LoggerFactory.getLogger(PeerAdmission.class);
 
     /**
@@ -40,7 +41,8 @@ record PeerAdmission(ConnectionHandlerFactory handlers, ConnectionSlot slot, Soc
         if (handlers.handshake().tls() != null && !TlsManager.hasPeerCertificate(channel)) {
             refuse("a node needs a certificate that this one trusts (--tls-cert, --tls-ca)");
         } else if (credential != null) {
-            return new InboundPeerHandshake(credential, this, handlers.handshake().self(), this::takePeerSlot, this::refuse);
+            return new InboundPeerHandshake(
+                    credential, this, handlers.handshake().self(), this::takePeerSlot, this::refuse);
         } else if (version == PeerProtocol.AUTHENTICATED_VERSION) {
             refuse("this node has no secret for peers (--peer-secret)");
         } else if (version != PeerProtocol.VERSION && version != PeerProtocol.PASSWORD_VERSION) {

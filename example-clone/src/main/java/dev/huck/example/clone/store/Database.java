@@ -831,7 +831,8 @@ public final class Database {
                 databases.put(number, contents.capture());
             }
         }
-        return new CapturedDatabases(databases, watchVersions.capture(), settings, accessTracker.since(), ttlCorrector.capture());
+        return new CapturedDatabases(
+                databases, watchVersions.capture(), settings, accessTracker.since(), ttlCorrector.capture());
     }
 
     /** Restores the state that a snapshot contains in addition to the keys. */

@@ -51,7 +51,8 @@ public final class KeyspaceSnapshotFormat {
         // As soon as the cluster uses command version 2, every key change is recorded, so an empty table means version
         // 1 data.
         boolean hasMovable = !image.movableDeadlines().isEmpty();
-        boolean isPlain = !hasMovable && image.watchVersions().length == 0
+        boolean isPlain = !hasMovable
+                && image.watchVersions().length == 0
                 && image.settings().equals(ReplicatedSettings.DEFAULT)
                 && image.trackedSince() == 0;
         int version = hasMovable ? VERSION : image.hasFieldDeadlines() ? FIELD_DEADLINES_VERSION : TYPES_VERSION;

@@ -140,7 +140,9 @@ class SubtreeRightsTest {
 
     /** A coordinator that keeps the cluster at the commands of release 1.0. */
     private static final class Released extends ForwardingMachine {
-        Released() { super(new Coordinator()); }
+        Released() {
+            super(new Coordinator());
+        }
 
         @Override
         public VersionRange versions() {

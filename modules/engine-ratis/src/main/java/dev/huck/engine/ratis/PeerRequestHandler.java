@@ -8,10 +8,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,7 +103,11 @@ record PeerRequestHandler(
                 frames.accept(bytes.substring(1).toByteArray());
                 yield Message.EMPTY;
             }
-            case VERSIONS -> Message.valueOf(bytes.size() > 1 + Integer.BYTES ? clock.get() : report(bytes.substring(1)).encode());
+            case VERSIONS ->
+                Message.valueOf(
+                        bytes.size() > 1 + Integer.BYTES
+                                ? clock.get()
+                                : report(bytes.substring(1)).encode());
             case APPLIED_INDEX -> Message.valueOf(Long.toString(appliedIndex.getAsLong()));
             case HAS_GROUPS -> Message.valueOf(Boolean.toString(hasGroups.getAsBoolean()));
             case PROGRAM -> Message.valueOf(program.encode());

@@ -65,7 +65,8 @@ final class RatisClockMessenger implements ClockPoller.Cluster {
     public Configuration configuration() {
         Configuration known = agreed.configuration();
         return ratis.queryDivision(Division::getRaftConf)
-                .map(peers -> new Configuration(known.index(), agreed.members(peers), known.settings(), known.machine()))
+                .map(peers ->
+                        new Configuration(known.index(), agreed.members(peers), known.settings(), known.machine()))
                 .orElse(Configuration.EMPTY);
     }
 

@@ -189,7 +189,10 @@ final class RatisNode extends AbstractNode {
                         && agreed.configuration().protocol() >= GroupDirectory.EXTENDED_PROTOCOL,
                 this::reportClock);
         RatisReplicatedTime time = new RatisReplicatedTime(
-                environment, host().clock(), () -> agreed.configuration().protocol(), newest == null ? 0 : newest.stamp());
+                environment,
+                host().clock(),
+                () -> agreed.configuration().protocol(),
+                newest == null ? 0 : newest.stamp());
         this.applier = new RatisStateMachineAdapter(time, identity, snapshots, links, replication, requests);
         applier.setMachine(machine, onDemand);
         Command afterBackup = resources.commandAfterRestore(snapshots).orElse(null);

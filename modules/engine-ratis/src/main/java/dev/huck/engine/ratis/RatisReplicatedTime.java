@@ -34,7 +34,11 @@ final class RatisReplicatedTime {
     /** Gives a proposed entry its time and a random seed. */
     synchronized void stamp(byte[] payload) {
         time.stamped(
-                payload, clock.read(), ThreadLocalRandom.current().nextLong(), environment.nanoTime(), protocol.getAsInt());
+                payload,
+                clock.read(),
+                ThreadLocalRandom.current().nextLong(),
+                environment.nanoTime(),
+                protocol.getAsInt());
     }
 
     synchronized void onCommitted(byte[] payload) {

@@ -12,8 +12,9 @@ import java.util.Optional;
 final class RatisUnsupportedFeatures {
     static final String ERROR_PREFIX = "ERR not with this engine: ";
     private static final String RATIS_OWNS_LOG = "Ratis has its own log, and sends snapshots itself";
-    private static final String PEERS_AVOID_PASSWORDS = "Ratis asks peers for no password, so anyone who can reach its port could"
-            + " read and change everything; stop all nodes, and start them with --peer-secret-file, or use --insecure";
+    private static final String PEERS_AVOID_PASSWORDS =
+            "Ratis asks peers for no password, so anyone who can reach its port could"
+                    + " read and change everything; stop all nodes, and start them with --peer-secret-file, or use --insecure";
 
     private RatisUnsupportedFeatures() {}
 

@@ -308,13 +308,24 @@ class RatisNodeTest {
     void defaultUserCanBeChangedOnlyWithAPeerSecret() throws Exception {
         try (Node node = open(options("ratis", "a").build());
                 Client client = node.client()) {
-            String refusal = client.send("acl", "setuser", "default", ">secret").toCompletableFuture().join().toString();
+            String refusal = client.send("acl", "setuser", "default", ">secret")
+                    .toCompletableFuture()
+                    .join()
+                    .toString();
             assertTrue(refusal.contains("--peer-secret-file"), refusal);
-            client.send("acl", "setuser", "other", ">secret").toCompletableFuture().join().orThrow();
+            client.send("acl", "setuser", "other", ">secret")
+                    .toCompletableFuture()
+                    .join()
+                    .orThrow();
         }
-        try (Node node = open(options("ratis", "b").peerSecret("the secret of the nodes").build());
+        try (Node node = open(options("ratis", "b")
+                        .peerSecret("the secret of the nodes")
+                        .build());
                 Client client = node.client()) {
-            client.send("acl", "setuser", "default", ">secret").toCompletableFuture().join().orThrow();
+            client.send("acl", "setuser", "default", ">secret")
+                    .toCompletableFuture()
+                    .join()
+                    .orThrow();
         }
     }
 

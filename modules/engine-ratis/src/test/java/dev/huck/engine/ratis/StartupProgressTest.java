@@ -118,8 +118,10 @@ class StartupProgressTest {
 
     /** Leaves a stopped node whose snapshots each hold one more write, and a password for the user {@code default}. */
     private Options createNode(String engine, int snapshots) {
-        Options options =
-                RatisTestNodes.options(folder.resolve("node")).engine(engine).insecure(true).build();
+        Options options = RatisTestNodes.options(folder.resolve("node"))
+                .engine(engine)
+                .insecure(true)
+                .build();
         port = Integer.parseInt(options.address().substring(options.address().indexOf(':') + 1));
         try (Node node = Node.open(options, LargeCounter::new);
                 Client client = node.client()) {

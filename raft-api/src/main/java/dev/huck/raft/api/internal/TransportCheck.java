@@ -85,7 +85,9 @@ public final class TransportCheck {
             throw refusal(this + " does not honour " + names(ignored) + "; leave "
                     + (ignored.size() == 1 ? "that option" : "those options")
                     + " out, or choose another transport (--transport)"
-                    + (provider.securityOptions().isEmpty() ? ". A transport declares what it honours in TransportProvider.securityOptions()" : ""));
+                    + (provider.securityOptions().isEmpty()
+                            ? ". A transport declares what it honours in TransportProvider.securityOptions()"
+                            : ""));
         }
         checkAddress(options.address());
         if (options.password().isPresent() && letsPeersAvoidPasswords()) {
@@ -161,7 +163,9 @@ public final class TransportCheck {
         if (lacks(SecurityOption.PASSWORD)) {
             return Optional.of(this + " does not honour passwords and users; choose another transport (--transport)");
         }
-        return Exposure.canRequireLogin(name) && letsPeersAvoidPasswords() ? Optional.of(objectionToPasswords()) : Optional.empty();
+        return Exposure.canRequireLogin(name) && letsPeersAvoidPasswords()
+                ? Optional.of(objectionToPasswords())
+                : Optional.empty();
     }
 
     private boolean lacks(SecurityOption option) {

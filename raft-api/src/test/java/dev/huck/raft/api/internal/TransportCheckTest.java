@@ -139,8 +139,7 @@ class TransportCheckTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0.0.0.0:0", "[::]:0", "192.0.2.1:7481"})
-    void everyTransportNeedsAuthenticationBeyondLoopback(String address)
-            throws IOException {
+    void everyTransportNeedsAuthenticationBeyondLoopback(String address) throws IOException {
         String refusal = "ERR refusing to listen on " + address + " without authentication: ";
         Options.Builder exposed = Options.builder().address(address);
         assertRefused(refusal, ALL, exposed);

@@ -1,11 +1,11 @@
 package dev.huck.raft.core.consensus;
 
-import dev.huck.raft.core.model.entry.TimeOfDay;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.RejectionReason;
 import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.model.entry.TimeOfDay;
 import dev.huck.raft.core.model.message.RaftMessage.AppendReply;
 import dev.huck.raft.core.model.message.RaftMessage.SnapshotReply;
 import dev.huck.raft.core.model.message.RaftMessage.TimeoutNow;
@@ -71,7 +71,8 @@ final class Leader implements RoleState {
     void open() {
         CoverageMark.JOINT_CONFIGURATION_INHERITED.reachIf(raft.configuration().isJoint());
         replication.open();
-        raft.appendToLog(new LogEntry(firstIndexOfTerm, raft.term, raft.stamped(LogEntryCodec.noop(0), TimeOfDay.UNKNOWN, 0)));
+        raft.appendToLog(
+                new LogEntry(firstIndexOfTerm, raft.term, raft.stamped(LogEntryCodec.noop(0), TimeOfDay.UNKNOWN, 0)));
         raft.recovery.elected();
         sendHeartbeat();
         if (raft.applyScheduler.isSuspect()) {

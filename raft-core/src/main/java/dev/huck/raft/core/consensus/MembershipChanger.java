@@ -1,6 +1,5 @@
 package dev.huck.raft.core.consensus;
 
-import dev.huck.raft.core.model.entry.TimeOfDay;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.ConfigurationChange;
@@ -10,6 +9,7 @@ import dev.huck.raft.core.model.cluster.MembershipChangePlan;
 import dev.huck.raft.core.model.cluster.RejectionReason;
 import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.model.entry.TimeOfDay;
 import dev.huck.raft.core.model.message.RaftMessage.TimeoutNow;
 import java.util.ArrayList;
 import java.util.List;
@@ -170,7 +170,9 @@ final class MembershipChanger {
         promotion = null;
         Raft raft = leading.raft;
         raft.appendToLog(new LogEntry(
-                raft.log.lastIndex() + 1, raft.term, raft.stamped(LogEntryCodec.configuration(0, next), TimeOfDay.UNKNOWN, 0)));
+                raft.log.lastIndex() + 1,
+                raft.term,
+                raft.stamped(LogEntryCodec.configuration(0, next), TimeOfDay.UNKNOWN, 0)));
     }
 
     /** Continues a membership change after the commit index has advanced. */

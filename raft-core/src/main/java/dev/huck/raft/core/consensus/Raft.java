@@ -1,7 +1,5 @@
 package dev.huck.raft.core.consensus;
 
-import dev.huck.raft.core.model.entry.ReplicatedTime;
-import dev.huck.raft.core.model.entry.TimeOfDay;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
@@ -14,7 +12,9 @@ import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.entry.CommittedTerms;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.model.entry.ReplicatedTime;
 import dev.huck.raft.core.model.entry.SyncedEntries;
+import dev.huck.raft.core.model.entry.TimeOfDay;
 import dev.huck.raft.core.model.message.RaftMessage;
 import java.util.List;
 import java.util.Set;

@@ -1,11 +1,11 @@
 package dev.huck.raft.core.consensus;
 
-import dev.huck.raft.core.model.entry.TimeOfDay;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.ConfigurationChange;
+import dev.huck.raft.core.model.entry.TimeOfDay;
 import dev.huck.raft.core.model.message.RaftMessage;
 import java.util.List;
 import java.util.Set;

@@ -108,7 +108,11 @@ public final class RaftNode extends AbstractNode {
             boolean isEmpty = opened.log.store().last().index() == 0 && snapshots.newest() == null;
             resources.recoverState(snapshots, isEmpty && !record.founded());
             PeerPasswordPolicy peerPasswords = PeerPasswordPolicy.open(
-                    options, environment.disk(), opened.transport, environment::nanoTime, isFirstStart || (isEmpty && !record.founded()));
+                    options,
+                    environment.disk(),
+                    opened.transport,
+                    environment::nanoTime,
+                    isFirstStart || (isEmpty && !record.founded()));
             record = NodeStartup.dropUntrusted(record, opened.file, opened.log, snapshots.newest());
             record = NodeStartup.createClusterIfNew(
                     record,

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.core.model.entry.LogEntryCodec;
-import java.util.SplittableRandom;
-import dev.huck.raft.core.model.entry.TimeOfDay;
 import dev.huck.raft.core.model.entry.ReplicatedTime;
+import dev.huck.raft.core.model.entry.TimeOfDay;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of replicated time when the clocks are set back. */

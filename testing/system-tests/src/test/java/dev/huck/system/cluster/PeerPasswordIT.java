@@ -52,7 +52,8 @@ class PeerPasswordIT {
         private long last;
 
         static Machine machine() {
-            return Machines.json(new Counter(), commands -> commands.write("ticket", (state, context, command) -> ++state.last));
+            return Machines.json(
+                    new Counter(), commands -> commands.write("ticket", (state, context, command) -> ++state.last));
         }
     }
 
@@ -181,9 +182,8 @@ class PeerPasswordIT {
         Node node = Node.open(settings.apply(options(name)).build(), Counter::machine);
         nodes.put(name, node);
         if (addresses.put(name, node.address()) == null) {
-            Await.until(
-                    name + " is a voter",
-                    () -> node.status().members().stream().anyMatch(member -> member.id().equals(name) && member.voter()));
+            Await.until(name + " is a voter", () -> node.status().members().stream()
+                    .anyMatch(member -> member.id().equals(name) && member.voter()));
             assertReplicates();
         }
     }
@@ -274,7 +274,8 @@ class PeerPasswordIT {
     private void awaitForgotten(String password) throws Exception {
         for (String name : ALL) {
             Path file = folder.resolve(name).resolve("peer-passwords");
-            Await.until(name + " forgets " + password, () -> !Files.readString(file).contains(hash(password)));
+            Await.until(
+                    name + " forgets " + password, () -> !Files.readString(file).contains(hash(password)));
         }
     }
 

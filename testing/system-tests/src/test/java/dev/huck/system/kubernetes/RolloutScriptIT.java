@@ -47,7 +47,8 @@ class RolloutScriptIT {
         try (ClusterProcesses cluster = new ClusterProcesses(folder, "--id", "huck-0").grow(1)) {
             int port = cluster.awaitLeader().port();
             // The arguments before the command name a pod's host and port.
-            String realNode = "METRICS_PASSWORD='a b'\ntimeout() { redis-cli -2 -e --json -p " + port + " \"${@:10}\"; }\n";
+            String realNode =
+                    "METRICS_PASSWORD='a b'\ntimeout() { redis-cli -2 -e --json -p " + port + " \"${@:10}\"; }\n";
             update(folder, realNode, "huck-0:new:True huck-1:new:True huck-2:new:True");
             try (RespTestClient client = new RespTestClient(port)) {
                 assertEquals("OK", client.call("AUTH", "huck-metrics", "a b"));
@@ -75,7 +76,8 @@ class RolloutScriptIT {
     private static ProgramResult update(Path folder, String moreMocks, String pods) throws Exception {
         String job = Files.readString(Path.of(System.getProperty("huck.home"), "deploy/image/huck-rollout"));
         Path script = Files.writeString(
-                folder.resolve("job"), MOCKS + moreMocks + job.replace("/var/run/secrets/kubernetes.io/serviceaccount", "."));
+                folder.resolve("job"),
+                MOCKS + moreMocks + job.replace("/var/run/secrets/kubernetes.io/serviceaccount", "."));
         Files.write(folder.resolve("pods"), List.of(pods.split(" ")));
         ProgramResult result = ProgramResult.of(folder, List.of("bash", script.toString(), "update", "huck", "3"));
         assertEquals(0, result.code(), result::toString);

@@ -57,8 +57,7 @@ public final class InboundPeerHandshake extends ByteToMessageDecoder {
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         context.executor()
-                .schedule(
-                        () -> refuse("it took too long to authenticate"), TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                .schedule(() -> refuse("it took too long to authenticate"), TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     @Override

@@ -31,7 +31,11 @@ final class OutboundPeerHandshake extends ByteToMessageDecoder {
      * @param describeError converts an exception into a message for the log
      */
     OutboundPeerHandshake(
-            int version, PeerCredential credential, PeerHello own, ChannelPromise authenticated, Function<Throwable, String> describeError) {
+            int version,
+            PeerCredential credential,
+            PeerHello own,
+            ChannelPromise authenticated,
+            Function<Throwable, String> describeError) {
         this.version = version;
         this.credential = credential;
         this.own = own;

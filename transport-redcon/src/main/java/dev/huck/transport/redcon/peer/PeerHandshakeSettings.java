@@ -26,7 +26,11 @@ import org.jspecify.annotations.Nullable;
  * @param passwords null if peers prove no password
  */
 public record PeerHandshakeSettings(
-        String self, String certificateHost, @Nullable TlsManager tls, @Nullable PeerSecret secret, @Nullable PeerPasswords passwords) {
+        String self,
+        String certificateHost,
+        @Nullable TlsManager tls,
+        @Nullable PeerSecret secret,
+        @Nullable PeerPasswords passwords) {
     private static final long TIMEOUT_SECONDS = 10;
 
     /** Settings without TLS or a secret, so that frames follow the greeting at once. */
@@ -131,7 +135,8 @@ public record PeerHandshakeSettings(
         PeerHello own = PeerHello.of(self, wanted, ClientSocket.formatAddress(channel.remoteAddress()));
         // Insert the handshake before the link's own handler, which receives the bytes after the proofs.
         String last = channel.pipeline().lastContext().name();
-        channel.pipeline().addBefore(last, null, new OutboundPeerHandshake(version, credential, own, ready, this::describeError));
+        channel.pipeline()
+                .addBefore(last, null, new OutboundPeerHandshake(version, credential, own, ready, this::describeError));
     }
 
     private static boolean fail(ChannelPromise ready, String why) {

@@ -80,7 +80,8 @@ public final class PeerSecret implements PeerCredential {
 
     @Override
     public List<byte[]> admit(InboundLink link, String peer, List<byte[]> proofs, byte[] transcript) throws Refusal {
-        return List.of(proof(matchingSecret(proofs, HandshakeRole.CONNECTS, transcript), HandshakeRole.ACCEPTS, transcript));
+        return List.of(
+                proof(matchingSecret(proofs, HandshakeRole.CONNECTS, transcript), HandshakeRole.ACCEPTS, transcript));
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.TimeCorrection;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
 import java.io.DataInput;
@@ -14,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
-import dev.huck.raft.api.TimeCorrection;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -37,18 +37,36 @@ record ArchiveEnd(
     /** Returns the end before an earlier command. */
     ArchiveEnd movedTo(RestorePoint.Position earlier, long time) {
         return new ArchiveEnd(
-                earlier, Math.min(time, completeUntil), Math.min(time, lastWrite), reachesPoint, isRecorded, loss, lead, confirmed, doubt);
+                earlier,
+                Math.min(time, completeUntil),
+                Math.min(time, lastWrite),
+                reachesPoint,
+                isRecorded,
+                loss,
+                lead,
+                confirmed,
+                doubt);
     }
 
     /** Returns this end before a part of a split command, whose time in this group is later than its real time by {@code ahead}. */
     ArchiveEnd beforePart(long ahead) {
         return reachesPoint
-                ? new ArchiveEnd(position, completeUntil - ahead, lastWrite - ahead, true, isRecorded, loss, lead + ahead, confirmed, null)
+                ? new ArchiveEnd(
+                        position,
+                        completeUntil - ahead,
+                        lastWrite - ahead,
+                        true,
+                        isRecorded,
+                        loss,
+                        lead + ahead,
+                        confirmed,
+                        null)
                 : this;
     }
 
     ArchiveEnd withDoubt(@Nullable String other) {
-        return new ArchiveEnd(position, completeUntil, lastWrite, reachesPoint, isRecorded, loss, lead, confirmed, other);
+        return new ArchiveEnd(
+                position, completeUntil, lastWrite, reachesPoint, isRecorded, loss, lead, confirmed, other);
     }
 
     /** Returns the warning about a doubt, to follow the group's name. */

@@ -1,6 +1,5 @@
 package dev.huck.raft.core.backup;
 
-import java.util.Optional;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.jvm.ReadOnlyDisk;
@@ -11,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,8 +59,9 @@ record BackupSet(Path path) {
         return ArchiveFiles.readText(path.resolve(MANIFEST))
                 .lines()
                 .filter(line -> line.startsWith(BUSY))
-                .map(line -> "clients wrote to " + line.substring(BUSY.length())
-                        + " while those were saved one after another, so one may lack a write that precedes a write of another")
+                .map(
+                        line -> "clients wrote to " + line.substring(BUSY.length())
+                                + " while those were saved one after another, so one may lack a write that precedes a write of another")
                 .findAny();
     }
 

@@ -171,7 +171,8 @@ public final class BackupSetWriter implements GroupBackupCommand.Writer {
             }
         }
         List<String> busyShards = copied.stream()
-                .filter(group -> lastWrites.containsKey(group) && !lastWrite(groups, group).equals(lastWrites.get(group)))
+                .filter(group -> lastWrites.containsKey(group)
+                        && !lastWrite(groups, group).equals(lastWrites.get(group)))
                 .toList();
         target.writeManifest(copied, busyShards);
     }
@@ -182,7 +183,10 @@ public final class BackupSetWriter implements GroupBackupCommand.Writer {
             Result barrier = client.send("barrier").toCompletableFuture().join();
             return barrier.isError()
                     ? barrier.toString()
-                    : client.send("raft", "info", "last_write_index").toCompletableFuture().join().toString();
+                    : client.send("raft", "info", "last_write_index")
+                            .toCompletableFuture()
+                            .join()
+                            .toString();
         }
     }
 

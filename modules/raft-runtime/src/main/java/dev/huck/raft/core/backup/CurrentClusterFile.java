@@ -1,8 +1,8 @@
 package dev.huck.raft.core.backup;
 
 import dev.huck.raft.core.model.entry.LogEntryCodec;
-import java.nio.file.Files;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +41,9 @@ final class CurrentClusterFile {
         long birth = timeOfFirstEntry(ArchiveFolder.list(history.folder()));
         for (Path other : birth == 0 ? List.<Path>of() : others) {
             for (ArchiveFolder.Backup backup : ArchiveFolder.list(other).backups()) {
-                if (backup.readHeaderIfIntact().filter(info -> info.stamp() < birth).isPresent()) {
+                if (backup.readHeaderIfIntact()
+                        .filter(info -> info.stamp() < birth)
+                        .isPresent()) {
                     ArchiveFiles.writeText(history.folder().resolve(NEWCOMER), "");
                     return true;
                 }

@@ -73,7 +73,8 @@ public record RestoreInput(
 
     private static void requireOneMoment(BackupSet set) {
         try {
-            ShardEnds.requireOneMoment(set.path(), set.describeBusyShards().stream().toList(), "");
+            ShardEnds.requireOneMoment(
+                    set.path(), set.describeBusyShards().stream().toList(), "");
         } catch (IOException e) {
             throw new BackupSource(set.path()).refused(IoErrors.describe(e));
         }
@@ -84,7 +85,8 @@ public record RestoreInput(
             ArchiveFolder archive = ArchiveFolder.find(path)
                     .orElseThrow(() -> new IOException("it is not a file, nor a folder that --backup-dir has written"));
             History.describe(archive).ifPresent(LOG::warn);
-            RestorePlan plan = RestorePlan.forCluster(archive, options.restoreBefore().orElse(null));
+            RestorePlan plan =
+                    RestorePlan.forCluster(archive, options.restoreBefore().orElse(null));
             Path file = new ArchiveReplay(plan.home(), endOfDefaultGroup(plan))
                     .replaceUsers(ArchivedUsers.atEndOf(plan.home())::replace)
                     .runInto(scratch.resolve("replayed"), machines, nodeCommands);

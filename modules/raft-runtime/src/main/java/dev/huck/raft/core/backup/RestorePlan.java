@@ -79,7 +79,8 @@ final class RestorePlan {
         if (requested == null && plan.shardEnds().areFarApart() && plan.areAllRecordedAndComplete()) {
             ArchiveFolder again = ArchiveFolder.open(home.path());
             if (!again.progress().equals(home.progress())) {
-                plan = new RestorePlan(again, new RestorePoint.Time(plan.coverage().completeUntil()));
+                plan = new RestorePlan(
+                        again, new RestorePoint.Time(plan.coverage().completeUntil()));
             }
         }
         plan.settle();
@@ -87,9 +88,10 @@ final class RestorePlan {
         if (earlier != null && Files.notExists(ShardEnds.acceptanceIn(home.path()))) {
             plan = new RestorePlan(plan.home, earlier);
             plan.settle();
-            plan.warnings.add("all groups end at " + earlier + ", because a command that reached several shards was under way"
-                    + " afterwards. To end each shard as late as possible instead, create an empty file "
-                    + ShardEnds.acceptanceIn(home.path()));
+            plan.warnings.add(
+                    "all groups end at " + earlier + ", because a command that reached several shards was under way"
+                            + " afterwards. To end each shard as late as possible instead, create an empty file "
+                            + ShardEnds.acceptanceIn(home.path()));
         }
         ShardEnds.requireOneMoment(home.path(), plan.unevenEnds, plan.remedy);
         return plan;
@@ -312,8 +314,9 @@ final class RestorePlan {
             ShardEnds all = shardEnds();
             // Only the latest parts can still have been on their way to the folder.
             long end = Math.max(all.completeUntil(), all.lastWrite() - UploadSchedule.PERIOD_NANOS);
-            boolean isEveryShardComplete = all.ends().size() == directory.shards().count()
-                    && all.ends().values().stream().allMatch(ArchiveEnd::isRecorded);
+            boolean isEveryShardComplete =
+                    all.ends().size() == directory.shards().count()
+                            && all.ends().values().stream().allMatch(ArchiveEnd::isRecorded);
             cut.moveBack(end, isEveryShardComplete);
         }
         warnings.addAll(cut.describeMoves());

@@ -35,7 +35,6 @@ import dev.huck.raft.core.group.ReplicaSetup;
 import dev.huck.raft.core.group.RunningReplica;
 import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.group.RedisClusterNode;
-import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.EmergencyHeapReserve;
 import dev.huck.raft.core.platform.jvm.IoErrors;

@@ -1,6 +1,5 @@
 package dev.huck.raft.core.replica.loop;
 
-import dev.huck.raft.core.model.entry.TimeOfDay;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.NodeEvent;
 import dev.huck.raft.api.Options;
@@ -9,9 +8,11 @@ import dev.huck.raft.core.consensus.Raft;
 import dev.huck.raft.core.consensus.RaftEffect;
 import dev.huck.raft.core.consensus.RaftEvent;
 import dev.huck.raft.core.engine.ReplicatedMachineFactory;
+import dev.huck.raft.core.engine.clock.ClockProblems;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.cluster.ConfigurationChange;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.entry.TimeOfDay;
 import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.platform.env.BatchingQueue;
 import dev.huck.raft.core.platform.env.EventThread;
@@ -21,7 +22,6 @@ import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.SnapshotStore;
 import dev.huck.raft.core.replica.membership.JoinClusterIdCheck;
-import dev.huck.raft.core.engine.clock.ClockProblems;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
 import dev.huck.raft.core.replica.peer.ClusterContactAddresses;
 import dev.huck.raft.core.replica.peer.InboundMessageLimiter;

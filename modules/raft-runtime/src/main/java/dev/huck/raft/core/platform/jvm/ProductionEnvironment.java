@@ -369,7 +369,9 @@ public final class ProductionEnvironment implements NodeEnvironment {
 
     @Override
     public Optional<String> objectionToUser(String name) {
-        return objectionsToUsers.stream().flatMap(objection -> objection.apply(name).stream()).findFirst();
+        return objectionsToUsers.stream()
+                .flatMap(objection -> objection.apply(name).stream())
+                .findFirst();
     }
 
     /**

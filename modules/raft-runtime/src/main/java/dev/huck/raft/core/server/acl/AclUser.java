@@ -59,7 +59,9 @@ public record AclUser(
 
     /** Whether the user may run {@code ACL SETUSER}, and so can get all permissions. */
     boolean mayChangeUsers() {
-        return allSelectors().anyMatch(selector -> selector.groups().allowsAll() && selector.commands().allowsSetUser());
+        return allSelectors()
+                .anyMatch(selector ->
+                        selector.groups().allowsAll() && selector.commands().allowsSetUser());
     }
 
     /**

@@ -55,7 +55,8 @@ record PasswordClaim(String hash, String password, PeerProof ability, PeerProof 
                 .putShort((short) text.length)
                 .put(text);
         try {
-            byte[] sealed = cipher(Cipher.ENCRYPT_MODE, hash, sender, transcript).doFinal(plain.array());
+            byte[] sealed =
+                    cipher(Cipher.ENCRYPT_MODE, hash, sender, transcript).doFinal(plain.array());
             return ByteBuffer.allocate(LABEL_BYTES + sealed.length)
                     .put(derive("label", hash, sender, transcript))
                     .put(sealed)

@@ -26,13 +26,15 @@ record PeerPasswordFile(PeerProof required, List<String> hashes) {
                 read = file.read(at, bytes, at, bytes.length - at);
             }
         }
-        List<String> lines = new String(bytes, StandardCharsets.US_ASCII).lines().toList();
+        List<String> lines =
+                new String(bytes, StandardCharsets.US_ASCII).lines().toList();
         for (PeerProof required : PeerProof.values()) {
             if (lines.indexOf(required.name()) == 0 && lines.stream().skip(1).allMatch(PasswordHashes::isHash)) {
                 return new PeerPasswordFile(required, lines.subList(1, lines.size()));
             }
         }
-        throw new IOException("the file " + NAME + " is damaged: delete it, and start the node while all other members run");
+        throw new IOException(
+                "the file " + NAME + " is damaged: delete it, and start the node while all other members run");
     }
 
     void write(Disk disk) throws IOException {

@@ -40,8 +40,9 @@ public final class PeerPasswordPolicy implements PeerPasswords {
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int CHECKS_PER_REMINDER = 60;
-    private static final String ADVICE = "a node has to prove the password of an administrator: start it with the cluster's"
-            + " password (--auth-file or HUCK_AUTH)";
+    private static final String ADVICE =
+            "a node has to prove the password of an administrator: start it with the cluster's"
+                    + " password (--auth-file or HUCK_AUTH)";
 
     private final Disk disk;
     private final Carrier transport;
@@ -279,7 +280,8 @@ public final class PeerPasswordPolicy implements PeerPasswords {
     }
 
     private boolean awaitsUpgrade(NodeStatus status) {
-        return mayDowngrade || (required == PeerProof.NONE && status.configuration().protocol() < MIN_PROTOCOL);
+        return mayDowngrade
+                || (required == PeerProof.NONE && status.configuration().protocol() < MIN_PROTOCOL);
     }
 
     private static boolean isMember(NodeStatus status) {

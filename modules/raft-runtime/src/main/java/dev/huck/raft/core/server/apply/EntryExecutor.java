@@ -1,7 +1,7 @@
 package dev.huck.raft.core.server.apply;
 
-import dev.huck.raft.api.TimeCorrection;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.TimeCorrection;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.model.cluster.Configuration;

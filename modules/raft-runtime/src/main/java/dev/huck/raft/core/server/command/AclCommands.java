@@ -54,7 +54,9 @@ final class AclCommands {
      * @param objectionToUser returns why this node must not create or change a user; empty if it may
      */
     AclCommands(
-            Function<GroupChannel, CommandCatalog> catalog, AclFileCommands file, Function<String, Optional<String>> objectionToUser) {
+            Function<GroupChannel, CommandCatalog> catalog,
+            AclFileCommands file,
+            Function<String, Optional<String>> objectionToUser) {
         this.objectionToUser = objectionToUser;
         this.catalog = catalog;
         this.file = file;

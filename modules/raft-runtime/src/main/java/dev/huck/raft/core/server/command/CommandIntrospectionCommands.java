@@ -104,7 +104,10 @@ final class CommandIntrospectionCommands {
     }
 
     private void list(GroupChannel client, Command command) {
-        List<String> names = catalog.apply(client).all().stream().filter(filter(client, command)).map(CommandSpec::name).toList();
+        List<String> names = catalog.apply(client).all().stream()
+                .filter(filter(client, command))
+                .map(CommandSpec::name)
+                .toList();
         client.answer(reply -> reply.value(names), command);
     }
 

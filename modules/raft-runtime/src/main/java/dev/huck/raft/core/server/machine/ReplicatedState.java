@@ -1,11 +1,11 @@
 package dev.huck.raft.core.server.machine;
 
-import dev.huck.raft.api.TimeCorrection;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.TimeCorrection;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.entry.SchemaAnnouncement;

@@ -1,12 +1,12 @@
 package dev.huck.raft.core.server.machine;
 
-import dev.huck.raft.api.TimeCorrection;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.DroppedTickHandler;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MissingArgumentException;
 import dev.huck.raft.api.Responder;
+import dev.huck.raft.api.TimeCorrection;
 import dev.huck.raft.api.TimerOutcomes;
 import dev.huck.raft.api.WriteHandler;
 import dev.huck.raft.api.internal.RewordedException;
