@@ -100,6 +100,36 @@ public record CommandSpec(
         return flags.contains("readonly") ? new String[] {"RO", "access"} : new String[] {"RW", "access", "update"};
     }
 
+    /** Creates a description of a command that reaches only the keys that it names. */
+    public CommandSpec(
+            String name,
+            Arity arity,
+            Set<String> flags,
+            int firstKey,
+            int lastKey,
+            int keyStep,
+            String summary,
+            List<String> arguments,
+            String group,
+            Set<String> categories,
+            List<KeySpec> keySpecs,
+            @Nullable Consumer<Command> check) {
+        this(
+                name,
+                arity,
+                flags,
+                firstKey,
+                lastKey,
+                keyStep,
+                summary,
+                arguments,
+                group,
+                categories,
+                keySpecs,
+                null,
+                check);
+    }
+
     /**
      * Creates a description without a group, categories or a check.
      *

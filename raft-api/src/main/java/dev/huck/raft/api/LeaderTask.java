@@ -24,7 +24,7 @@ public interface LeaderTask {
      *     term ended may be answered {@code UNKNOWN}; if it takes effect, it does so before the next leader's run
      *     starts. Administrative commands, such as {@code CONFIG SET}, are not restricted. The client is closed when
      *     this method ends
-     * @param term the Raft term, which is higher for each later leader of the cluster. Pass it to other systems as a
+     * @param term the Raft term, which is higher for each later leader of the group, also after a restore or a drop. Pass it to other systems as a
      *     fencing token, so that they can refuse the requests of a former leader
      * @throws Exception if the work fails or is interrupted
      */

@@ -16,8 +16,8 @@ import java.util.Comparator;
  */
 final class SnapshotTransfers {
     /**
-     * A responsive peer that has ignored so many chunks may have been downgraded, and the quorum that would record that may need the
-     * peer. It gets further chunks in the oldest version of the protocol.
+     * A peer that has ignored so many chunks may have been downgraded. If no quorum can record that without the peer, it gets further
+     * chunks in the oldest version of the protocol.
      */
     private static final int MAX_IGNORED_CHUNKS = 4;
 
@@ -199,8 +199,9 @@ final class SnapshotTransfers {
 
     /** Requests a chunk again after the reply timeout, from another member if the transfer has stalled. */
     void resend(PeerProgress peer) {
-        peer.ignoredChunks =
-                replicator.isResponsive(peer.peer) ? Math.min(peer.ignoredChunks + 1, MAX_IGNORED_CHUNKS) : 0;
+        peer.ignoredChunks = raft.configuration().isQuorum(this::takesEntries)
+                ? 0
+                : Math.min(peer.ignoredChunks + 1, MAX_IGNORED_CHUNKS);
         if (peer.source != raft.self && !isSourceProgressing(peer)) {
             CoverageMark.SNAPSHOT_SOURCE_TIMES_OUT.reach();
             switchSnapshotSource(peer);
@@ -216,6 +217,11 @@ final class SnapshotTransfers {
             }
         }
         readChunk(peer);
+    }
+
+    private boolean takesEntries(long member) {
+        PeerProgress peer = replicator.progressOf(member);
+        return replicator.isResponsive(member) && (peer == null || peer.mode != PeerProgress.ReplicationMode.SNAPSHOT);
     }
 
     /** Requests the chunk that a peer's reply asks for. Returns true if the peer has the whole snapshot instead. */

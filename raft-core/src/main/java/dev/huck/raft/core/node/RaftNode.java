@@ -121,8 +121,7 @@ public final class RaftNode extends AbstractNode {
                     opened.log.store(),
                     snapshots.newest() != null,
                     () -> resources.versionsOfFounder(replica, machines.get().versions()),
-                    environment.wallNanos(),
-                    replica != null);
+                    environment);
             record = NodeStartup.raiseTerm(record, opened.file, snapshots.newest());
             ForcedClusterMarker.appendFirstCommandIfMarked(
                     environment, opened.log, snapshots, record.storeId(), machines);

@@ -16,6 +16,7 @@ import dev.huck.raft.core.model.cluster.Member.VotingStatus;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.entry.LoggedEntryDecoder;
 import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.raft.core.platform.env.FoundingTime;
 import dev.huck.raft.core.platform.jvm.LogFolder;
 import dev.huck.raft.core.platform.jvm.ProductionEnvironment;
 import dev.huck.raft.core.platform.storage.CommitFile;
@@ -23,6 +24,7 @@ import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
 import dev.huck.raft.core.platform.storage.NodeFile;
 import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.core.platform.storage.SalvagedTailFile;
+import dev.huck.raft.core.replica.recovery.CreatedClusterMarker;
 import dev.huck.raft.core.replica.recovery.OfflineRecovery;
 import dev.huck.raft.core.replica.recovery.StartupLogRecovery;
 import java.io.IOException;
@@ -218,6 +220,10 @@ record ForceNewCluster(
         boolean hasGroups = node.hasGroups();
         List<String> nextSteps = nextSteps();
         return node.change(environment -> {
+            // The lost nodes may have had later terms.
+            long term = Math.max(
+                    found.newestTerm() + 1,
+                    FoundingTime.termAt(environment.foundingTime().stampAfter(found.stampEnd())));
             if (isIdentityLost()) {
                 NodeFile.setAside(environment.disk());
             }
@@ -226,7 +232,8 @@ record ForceNewCluster(
                     file.markGroups(); // A new file would have the format of a cluster without groups.
                 }
                 CommitFile.delete(environment.disk());
-                file.write(singleNodeRecord(environment.randomId()));
+                CreatedClusterMarker.delete(environment.disk());
+                file.write(singleNodeRecord(environment.randomId(), term));
                 if (found.isLogIntact() && dropped == null) {
                     // An existing salvaged tail does not belong to the intact log that was checked.
                     SalvagedTailFile.delete(environment.disk());
@@ -235,7 +242,7 @@ record ForceNewCluster(
                 }
                 ForcedClusterMarker.create(environment.disk());
                 try (StartupLogRecovery log = OfflineRecovery.open(environment, file)) {
-                    append(environment, log);
+                    append(environment, log, term);
                 }
                 // If the log was missing, opening it has recorded a data loss, which is cleared here.
                 file.write(Objects.requireNonNull(file.record()).withLoss(DataLossCause.NONE));
@@ -264,9 +271,9 @@ record ForceNewCluster(
      * Creates the node record for the new one-node cluster. The incarnations of the old members and any pending
      * recovery are cleared, as no other node could send missing entries.
      */
-    private NodeRecord singleNodeRecord(long clusterId) {
+    private NodeRecord singleNodeRecord(long clusterId, long term) {
         return record.withCluster(clusterId)
-                .withHardState(new HardState(found.newestTerm() + 1, 0))
+                .withHardState(new HardState(term, 0))
                 .withLoss(DataLossCause.NONE)
                 .withClean(true)
                 // Entries that may not be on disk are rewritten instead of dropped, as no other node has them.
@@ -313,7 +320,7 @@ record ForceNewCluster(
         }
     }
 
-    private void append(ProductionEnvironment environment, StartupLogRecovery log) throws IOException {
+    private void append(ProductionEnvironment environment, StartupLogRecovery log, long term) throws IOException {
         Configuration old = found.configuration();
         Configuration alone = new Configuration(0, List.of(self()), old.settings(), old.machine());
         long wall = environment.wallNanos();
@@ -321,7 +328,7 @@ record ForceNewCluster(
         long lead = old.protocol() >= LogEntryCodec.LEAD_PROTOCOL ? stamp - wall : 0;
         long index = log.store().last().index() + 1;
         byte[] payload = LogEntryCodec.withLead(LogEntryCodec.configuration(stamp, alone.at(index)), lead);
-        log.store().append(List.of(new LogEntry(index, found.newestTerm() + 1, payload)));
+        log.store().append(List.of(new LogEntry(index, term, payload)));
         log.sync();
     }
 }

@@ -201,7 +201,8 @@ class MembershipChangeIT {
             NodeProcess leader = cluster.awaitLeader();
             NodeProcess killed = cluster.others(leader).get(0);
             NodeProcess left = cluster.others(leader).get(1);
-            // The foreign cluster needs data: a new, empty cluster would stop when members of another cluster connect
+            // The foreign cluster needs data and an operator's consent, or it would stop when members of another
+            // cluster connect
             // to its address.
             NodeProcess used = new NodeProcess(folder.resolve("stranger"), Ports.free(), List.of());
             try (used) {
@@ -209,6 +210,7 @@ class MembershipChangeIT {
                 ClusterProcesses.await(
                         "a write on the foreign node", () -> "OK".equals(used.ask("SET", "k", "v")) ? used : null);
             }
+            Files.delete(used.data().resolve("node.created"));
             killed.kill();
             leader.kill();
             try (NodeProcess foreignNode = used.movedToPort(killed.port()).start()) {

@@ -70,7 +70,7 @@ class PeerPasswordIT {
         assertCannotJoin(NO_PASSWORD);
         assertCannotJoin(password(NEW));
         Path backup = Files.createDirectory(folder.resolve("stranger" + strangers));
-        Files.writeString(backup.resolve("peer-passwords"), "NONE\n" + hash(OLD));
+        Files.writeString(backup.resolve("node.passwords"), "NONE\n" + hash(OLD));
         assertCannotJoin(NO_PASSWORD);
         start("b", password(OLD));
         assertTrue(requiresProof("b"));
@@ -273,7 +273,7 @@ class PeerPasswordIT {
 
     private void awaitForgotten(String password) throws Exception {
         for (String name : ALL) {
-            Path file = folder.resolve(name).resolve("peer-passwords");
+            Path file = folder.resolve(name).resolve("node.passwords");
             Await.until(
                     name + " forgets " + password, () -> !Files.readString(file).contains(hash(password)));
         }

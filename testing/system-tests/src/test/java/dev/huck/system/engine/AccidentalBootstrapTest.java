@@ -155,6 +155,9 @@ class AccidentalBootstrapTest {
                     .getMessage();
             assertTrue(end.contains("has writes that the other cluster lacks"), end);
         }
+        assertThrows(
+                HuckException.StartFailed.class, () -> open(options("empty")).close());
+        Files.delete(folder.resolve("empty").resolve("node.created"));
         try (Node again = open(options("empty"))) {
             assertEquals(2, ticket(again));
         }

@@ -14,6 +14,7 @@ import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.cluster.VersionLimit;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.raft.core.platform.env.FoundingTime;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.VersionHold;
 import dev.huck.raft.core.platform.logging.AuditLog;
@@ -152,7 +153,9 @@ public final class BackupRestorer {
     /** Writes a configuration that makes the node the only voter, and returns the node's new identity. */
     private NodeRecord write(LogStore log, SnapshotInfo info, String address, List<Command> first) throws IOException {
         Configuration old = info.configuration();
-        long term = info.position().term() + 1;
+        FoundingTime time = environment.foundingTime();
+        long stamp = time.stampAfter(info.stamp());
+        long term = Math.max(info.position().term() + 1, FoundingTime.termAt(stamp));
         long index = info.position().index() + 1;
         long storeId = environment.randomId();
         String nodeId = options.id().orElse(address);
@@ -169,9 +172,7 @@ public final class BackupRestorer {
                         options.protocolMax(), new VersionRange(old.machine(), old.machine()))));
         Configuration alone = new Configuration(0, List.of(self), old.settings(), old.machine());
         log.reset(info.position());
-        long wall = environment.wallNanos();
-        long stamp = Math.max(wall, info.stamp());
-        long lead = alone.protocol() >= LogEntryCodec.LEAD_PROTOCOL ? stamp - wall : 0;
+        long lead = alone.protocol() >= LogEntryCodec.LEAD_PROTOCOL ? stamp - time.wall() : 0;
         List<LogEntry> entries = new ArrayList<>();
         entries.add(new LogEntry(
                 index, term, LogEntryCodec.withLead(LogEntryCodec.configuration(stamp, alone.at(index)), lead)));

@@ -339,7 +339,7 @@ public final class ScheduledBackups implements Backups {
         try {
             requireRoot();
             formerArchives.deleteExpired(current.get(), directory.get());
-            if (!CurrentClusterFile.isNewcomer(current.get())) {
+            if (!NewcomerFile.isNewcomer(current.get())) {
                 CurrentClusterFile.write(current.get());
             } else if (!hasWarnedOfOthers) {
                 hasWarnedOfOthers = true;

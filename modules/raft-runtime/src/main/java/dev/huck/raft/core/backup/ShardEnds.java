@@ -18,7 +18,7 @@ import java.util.Map;
 record ShardEnds(Map<String, ArchiveEnd> ends, long target, boolean hasPoint) {
     /** Returns the file with which an operator accepts shards that end at different moments. */
     static Path acceptanceIn(Path folder) {
-        return RestorePlan.partialFile(folder, "shards");
+        return folder.resolve("shards.partial");
     }
 
     /**

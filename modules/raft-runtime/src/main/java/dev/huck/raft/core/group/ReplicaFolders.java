@@ -12,6 +12,7 @@ import dev.huck.raft.core.group.env.ReplicaEnvironment;
 import dev.huck.raft.core.group.env.SharedThreadPools;
 import dev.huck.raft.core.model.cluster.Configuration.Settings;
 import dev.huck.raft.core.model.coverage.CoverageMark;
+import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.model.group.RestoreSource;
 import dev.huck.raft.core.model.group.ShardTable;
@@ -93,6 +94,7 @@ final class ReplicaFolders {
                 CoverageMark.GROUP_FOUNDING_INTERRUPTED.reach();
                 return null;
             }
+            GroupDirectory directory = node.home().runner().directory().get();
             ReplicaEnvironment environment = new ReplicaEnvironment(
                     node.resources(),
                     folder,
@@ -100,7 +102,14 @@ final class ReplicaFolders {
                     pools,
                     node.home().node()::status,
                     node.home().runner().persistence()::recordedSchema,
-                    node.home().runner().directory().get().formerLease(identity.group()));
+                    directory.formerLease(identity.group()),
+                    unclaimedIn != null
+                                    && (unclaimedIn.isRestoring()
+                                            || directory.mayBeRecreated(
+                                                    unclaimedIn,
+                                                    node.home().runner().appliedTerm()))
+                            ? node.home().runner().appliedStamp()
+                            : 0);
             toClose = environment;
             RunningReplica replica = node.engine()
                     .open(new ReplicaSetup(

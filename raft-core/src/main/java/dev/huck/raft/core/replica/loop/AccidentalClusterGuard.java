@@ -4,6 +4,7 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.raft.core.replica.recovery.CreatedClusterMarker;
 import dev.huck.raft.core.replica.recovery.UnusedClusterMarker;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -19,7 +20,6 @@ final class AccidentalClusterGuard {
     private final RaftEventLoop loop;
     private final NodeEnvironment environment;
     private final Options options;
-    private final long startedAt;
     private final AtomicBoolean foreignMessageSeen = new AtomicBoolean();
 
     AccidentalClusterGuard(RaftGroupComponents group, RaftEventLoop loop) {
@@ -27,7 +27,6 @@ final class AccidentalClusterGuard {
         this.loop = loop;
         this.environment = group.host.environment();
         this.options = group.host.options();
-        this.startedAt = environment.nanoTime();
     }
 
     /** Whether this node was started without a cluster to join and is the only member of its cluster. Thread-safe. */
@@ -61,27 +60,24 @@ final class AccidentalClusterGuard {
     }
 
     /**
-     * Called when a member of another cluster expects one of its peers at this node's address. Stops this node if its
-     * cluster is unused or new. Thread-safe.
+     * Called when a member of another cluster expects one of its peers at this node's address. Stops this node, unless its cluster is in
+     * use and an operator has chosen it. Thread-safe.
      */
     void onForeignClusterMessage(String sender) {
         if (isSelfCreatedSingleNode() && foreignMessageSeen.compareAndSet(false, true)) {
-            group.mailbox.post((Runnable) () -> markIfUnused(unused -> {
-                if (unused || isRecentlyCreated()) {
-                    group.failed.accept(refusal(sender, unused));
-                }
-            }));
+            group.mailbox.post((Runnable) () -> recordCaller(sender));
         }
     }
 
-    /**
-     * Whether this cluster was created within the join timeout. An older cluster in use is not stopped by foreign
-     * nodes, because addresses get reused.
-     */
-    private boolean isRecentlyCreated() {
-        return group.record.incarnation().number() == 1
-                && options.restore().isEmpty()
-                && environment.nanoTime() - startedAt < options.joinTimeout().toNanos();
+    private void recordCaller(String sender) {
+        boolean[] isRecorded = new boolean[1];
+        group.writer.run(
+                store -> isRecorded[0] = CreatedClusterMarker.recordCaller(environment.disk(), sender), () -> {});
+        markIfUnused(unused -> {
+            if (unused || isRecorded[0]) {
+                group.failed.accept(CreatedClusterMarker.refusal(sender, options.directory(), unused));
+            }
+        });
     }
 
     private void markIfUnused(Consumer<Boolean> then) {
@@ -90,20 +86,5 @@ final class AccidentalClusterGuard {
                 store ->
                         unused[0] = UnusedClusterMarker.markIfUnused(environment.disk(), store, group.record.storeId()),
                 () -> group.mailbox.post((Runnable) () -> then.accept(unused[0])));
-    }
-
-    private HuckException refusal(String sender, boolean unused) {
-        String rejoin = "start this node with --join " + sender + " --readmit";
-        return new HuckException.StartFailed(
-                "ERR the node at " + sender
-                        + " calls a member of its cluster at this address, but this node was started"
-                        + " with an empty directory and would be a second cluster. If the member's directory still"
-                        + " exists, start with that (--dir). If it is lost, "
-                        + (unused
-                                ? rejoin
-                                : "move this directory away (it has writes that the other cluster lacks), and "
-                                        + rejoin)
-                        + ". To create a new cluster, use an empty directory and another address",
-                null);
     }
 }

@@ -16,6 +16,7 @@ import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.model.coverage.CoverageMark;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.core.model.group.GroupDirectory;
+import dev.huck.raft.core.platform.env.FoundingTime;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.logging.EngineLogger;
@@ -52,6 +53,11 @@ public final class NodeStartup {
             String address)
             throws IOException {
         boolean abandonedCluster = UnusedClusterMarker.abandonIfMarked(environment.disk(), file.record(), log);
+        if (abandonedCluster) {
+            CreatedClusterMarker.delete(environment.disk());
+        } else if (file.record() != null) {
+            CreatedClusterMarker.requireNoCaller(environment.disk(), options.directory());
+        }
         NodeRecord record = abandonedCluster ? null : before;
         String boot = environment.bootId();
         if (record == null) {
@@ -200,14 +206,19 @@ public final class NodeStartup {
             LogStore store,
             boolean hasSnapshot,
             Supplier<Member.SupportedVersions> founder,
-            long now,
-            boolean isReplica)
+            NodeEnvironment environment)
             throws IOException {
         boolean empty = store.last().index() == 0 && !hasSnapshot;
         if (record.founded()) {
             return record;
         }
-        if (empty && record.clusterId() != 0 && record.hardState().term() == 1) {
+        ReplicaIdentity replica = environment.replica();
+        if (empty
+                && record.clusterId() != 0
+                && (record.hardState().term() == 1 || (replica != null && replica.isFounder()))) {
+            if (replica == null) {
+                CreatedClusterMarker.create(environment.disk());
+            }
             Member.SupportedVersions versions = founder.get();
             Configuration first = new Configuration(
                     1,
@@ -215,9 +226,17 @@ public final class NodeStartup {
                             record.storeId(), record.nodeId(), record.address(), Member.VotingStatus.VOTER, versions)),
                     Configuration.Settings.of(options),
                     versions.machineMax());
-            store.append(List.of(new LogEntry(1, 1, LogEntryCodec.configuration(now, first))));
+            FoundingTime time = environment.foundingTime();
+            if (time.firstTerm() > record.hardState().term()) {
+                record = record.withHardState(new HardState(time.firstTerm(), 0));
+                file.write(record);
+            }
+            long stamp = time.stampAfter(0);
+            long lead = first.protocol() >= LogEntryCodec.LEAD_PROTOCOL ? stamp - time.wall() : 0;
+            byte[] payload = LogEntryCodec.withLead(LogEntryCodec.configuration(stamp, first), lead);
+            store.append(List.of(new LogEntry(1, record.hardState().term(), payload)));
             store.sync();
-            LOG.info("created a new {} in {}", isReplica ? "group" : "cluster", options.directory());
+            LOG.info("created a new {} in {}", replica == null ? "cluster" : "group", options.directory());
         } else if (empty) {
             return record; // This is a new node that has not received any entry yet.
         } else {

@@ -2,8 +2,10 @@ package dev.huck.raft.core.replica.loop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.Discovery;
 import dev.huck.raft.api.spi.DiscoveryProvider;
@@ -74,19 +76,49 @@ final class AccidentalClusterGuardTest {
     }
 
     @Test
-    void usedClusterKeepsRunningOnceTheJoinTimeoutHasPassed() {
-        TestNode used = cluster.start(1, Options.builder().joinTimeout(Duration.ofSeconds(1)));
-        cluster.await(used.node.client().send("inc"));
-        cluster.run(1_000);
+    void usedClusterStopsAlsoLongAfterItsCreation() {
+        TestNode used = usedNode();
+        cluster.await(used.node.shutdown());
+        used.start(Options.builder().joinTimeout(Duration.ofSeconds(1)));
+        cluster.run(2_000);
+
         callFormerMember(used);
-        assertIgnoresOtherCluster(used);
+
+        assertTrue(stopMessage(used).contains("move this directory away"));
     }
 
     @Test
-    void usedClusterKeepsRunningAfterARestart() {
+    void calledNodeRefusesEveryStartUntilAnOperatorKeepsItsCluster() throws IOException {
         TestNode used = usedNode();
-        cluster.await(used.node.shutdown());
+        callFormerMember(used);
+        String message = stopMessage(used);
+
+        for (Options.Builder options :
+                List.of(Options.builder(), Options.builder().join(ManualCluster.address(9)))) {
+            assertEquals(
+                    message,
+                    assertThrows(HuckException.StartFailed.class, () -> used.start(options))
+                            .getMessage());
+        }
+        assertTrue(message.endsWith("node.created"), message);
+        used.disk.delete("node.created");
+
         assertIgnoresOtherCluster(used.start(Options.builder()));
+        assertEquals(2, cluster.await(used.node.client().send("inc")).asLong());
+    }
+
+    @Test
+    void calledNodeWithoutDataNeverCreatesAClusterAgain() {
+        TestNode unused = cluster.start(1, Options.builder());
+        callFormerMember(unused);
+        stopMessage(unused);
+
+        for (int start = 0; start < 2; start++) {
+            unused.start(Options.builder());
+            cluster.run(2_000);
+            assertEquals(List.of(), unused.node.status().members());
+            cluster.await(unused.node.shutdown());
+        }
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.api.spi.LogStore;
@@ -122,12 +123,15 @@ final class AppliedEntriesStayTest {
     }
 
     @Test
-    void nodeThatIgnoresChunksWithTermsGetsThemWithout() {
+    void nodeThatIgnoresChunksWithTermsGetsThemWithoutIfTheQuorumNeedsIt() {
         writeWhileThirdNodeIsDown();
         continueWithoutKeeper(true);
         cluster.loses = envelope -> envelope.message() instanceof RaftMessage.InstallSnapshot chunk
                 && !chunk.committed().ends().isEmpty();
         keeper.start(options());
+        cluster.run(20_000);
+        assertEquals(0, keeper.node.raft().snapshot().index());
+        kill(absent.node.status().role() == Role.LEADER ? forgetter : absent);
         cluster.runUntil(() -> keeper.node.raft().snapshot().index() > write.index());
     }
 

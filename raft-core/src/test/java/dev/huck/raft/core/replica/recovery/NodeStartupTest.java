@@ -166,8 +166,7 @@ class NodeStartupTest {
                     store,
                     false,
                     () -> Member.SupportedVersions.CURRENT,
-                    1,
-                    false);
+                    new NodeTestEnvironment(same -> same));
             assertEquals(LogPosition.START, store.last());
         }
     }

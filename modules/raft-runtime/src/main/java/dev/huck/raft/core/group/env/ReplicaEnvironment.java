@@ -12,6 +12,7 @@ import dev.huck.raft.core.model.cluster.VersionLimit;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.FoundingTime;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
@@ -41,6 +42,7 @@ public final class ReplicaEnvironment implements NodeEnvironment {
     private final Supplier<NodeStatus> cluster;
     private final Supplier<String> clusterSchema;
     private final Duration formerLease;
+    private final FoundingTime foundingTime;
     private final List<SharedEventThread> threads = new ArrayList<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private boolean isClosed;
@@ -51,6 +53,7 @@ public final class ReplicaEnvironment implements NodeEnvironment {
      * @param cluster returns the default group's status
      * @param clusterSchema returns the schema that the default group has recorded
      * @param formerLease see {@link #formerLease}
+     * @param formerTime see {@link FoundingTime#former}
      */
     public ReplicaEnvironment(
             ProcessResources node,
@@ -59,7 +62,13 @@ public final class ReplicaEnvironment implements NodeEnvironment {
             SharedThreadPools pools,
             Supplier<NodeStatus> cluster,
             Supplier<String> clusterSchema,
-            Duration formerLease) {
+            Duration formerLease,
+            long formerTime) {
+        this.foundingTime = new FoundingTime(
+                node.clock().isKnown()
+                        ? node.clock().agreedNanos()
+                        : node.environment().wallNanos(),
+                formerTime);
         this.formerLease = formerLease;
         this.node = node.environment();
         this.cluster = cluster;
@@ -96,6 +105,11 @@ public final class ReplicaEnvironment implements NodeEnvironment {
     @Override
     public Duration formerLease() {
         return formerLease;
+    }
+
+    @Override
+    public FoundingTime foundingTime() {
+        return foundingTime;
     }
 
     @Override

@@ -135,7 +135,7 @@ public final class GroupLeaderAgent {
 
     private List<Command> recreationCommands(GroupDirectory latest, GroupRecord group) {
         List<Command> commands = new ArrayList<>();
-        if (latest.mayBeRecreated(group)) {
+        if (latest.mayBeRecreated(group, directory.cluster().status().term())) {
             context.machine()
                     .capability(RecreationAware.class)
                     .ifPresent(machine -> commands.add(machine.afterRecreation()));

@@ -49,6 +49,9 @@ public record GroupDirectory(
     /** The number of voters in the default group of a cluster that {@linkplain #choosesVoters chooses them}. */
     public static final int MAX_VOTERS = 5;
 
+    /** Elections do not reach this term. A restored or forced cluster begins above it, because it derives its term from the time. */
+    private static final long FIRST_TERM_AFTER_A_LOSS = 1_000_000_000_000L;
+
     public GroupDirectory {
         groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
         drained = Collections.unmodifiableSortedSet(new TreeSet<>(drained));
@@ -105,15 +108,18 @@ public record GroupDirectory(
 
     /**
      * Whether an earlier group may have had this group's name. The directory keeps no names of dropped groups, but a
-     * dropped group leaves a gap among the lower numbers, as does a removed replica.
+     * dropped group leaves a gap among the lower numbers, as does a removed replica. A restored or forced cluster has
+     * forgotten the newest groups of the old one.
+     *
+     * @param term the default group's term
      */
-    public boolean mayBeRecreated(GroupRecord group) {
+    public boolean mayBeRecreated(GroupRecord group, long term) {
         long listed = groups.values().stream()
                 .flatMapToLong(each -> LongStream.concat(
                         LongStream.of(each.id()), each.replicas().stream().mapToLong(ReplicaRecord::number)))
                 .filter(number -> number < group.id())
                 .count();
-        return listed < group.id() - 1;
+        return listed < group.id() - 1 || term >= FIRST_TERM_AFTER_A_LOSS;
     }
 
     /** Returns how long a new group must grant no leases, because clients may have leases of an earlier group of its name. */

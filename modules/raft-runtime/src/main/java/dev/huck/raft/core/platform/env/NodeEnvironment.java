@@ -180,6 +180,11 @@ public interface NodeEnvironment extends AutoCloseable {
         return Duration.ZERO;
     }
 
+    /** @return the times from which this member's group starts, if this member founds or restores it */
+    default FoundingTime foundingTime() {
+        return new FoundingTime(wallNanos(), 0);
+    }
+
     /** @return the newest versions that this member may offer to its group now */
     default VersionLimit versionLimit() {
         return VersionLimit.NONE;

@@ -10,14 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The file {@code commit}, which says how far a replica knows its log to be committed. Layout: format (4 bytes), the replica's store
+ * The file {@code node.commit}, which says how far a replica knows its log to be committed. Layout: format (4 bytes), the replica's store
  * id (8), the number of terms (4), index and term of each term's last committed entry (16 each), zeros, and the CRC32C of all this
  * (4).
  *
  * <p><b>Durability.</b> The file is never synced. A missing, damaged or outdated file only protects fewer entries.
  */
 public final class CommitFile {
-    private static final String NAME = "commit";
+    private static final String NAME = "node.commit";
     private static final int FORMAT = 1;
 
     /** The size is fixed, so that only the first write needs space. */

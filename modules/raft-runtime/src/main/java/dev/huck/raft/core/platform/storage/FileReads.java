@@ -16,7 +16,7 @@ public final class FileReads {
     private FileReads() {}
 
     /** Reads a small file in the node's directory; returns no bytes if the file is missing or unreadable. */
-    static byte[] readIfPresent(Disk disk, String name) throws IOException {
+    public static byte[] readIfPresent(Disk disk, String name) throws IOException {
         if (!disk.list("").contains(name)) {
             return new byte[0];
         }

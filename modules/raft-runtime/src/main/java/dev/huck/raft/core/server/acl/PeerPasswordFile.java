@@ -1,6 +1,7 @@
 package dev.huck.raft.core.server.acl;
 
 import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.raft.core.platform.storage.FileReads;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -12,20 +13,14 @@ import java.util.List;
  * @param hashes those of the accepted passwords
  */
 record PeerPasswordFile(PeerProof required, List<String> hashes) {
-    static final String NAME = "peer-passwords";
+    static final String NAME = "node.passwords";
     static final PeerPasswordFile MISSING = new PeerPasswordFile(PeerProof.NONE, List.of());
 
     static PeerPasswordFile read(Disk disk) throws IOException {
         if (!disk.list("").contains(NAME)) {
             return MISSING;
         }
-        byte[] bytes;
-        try (Disk.File file = disk.open(NAME)) {
-            bytes = new byte[Math.toIntExact(file.length())];
-            for (int at = 0, read = 0; at < bytes.length && read >= 0; at += read) {
-                read = file.read(at, bytes, at, bytes.length - at);
-            }
-        }
+        byte[] bytes = FileReads.readIfPresent(disk, NAME);
         List<String> lines =
                 new String(bytes, StandardCharsets.US_ASCII).lines().toList();
         for (PeerProof required : PeerProof.values()) {

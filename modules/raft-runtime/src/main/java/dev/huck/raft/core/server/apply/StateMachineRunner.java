@@ -409,6 +409,11 @@ public final class StateMachineRunner implements RequestOutcomes {
         commitListener = commitListener.andThen(listener);
     }
 
+    /** Returns the replicated time of the last applied entry. Thread-safe. */
+    public long appliedStamp() {
+        return state.stamp();
+    }
+
     /** See {@link ReplicatedState#lastWriteIndex}. Thread-safe. */
     public long lastWriteIndex() {
         return state.lastWriteIndex();

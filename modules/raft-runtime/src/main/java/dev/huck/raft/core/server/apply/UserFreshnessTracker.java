@@ -50,9 +50,19 @@ public final class UserFreshnessTracker implements UserFreshnessSource {
         // The log of a node that is joining, or that has lost entries, may lack a password of any age.
         boolean hasWholeLog = engine.recovering().equals("no")
                 && status.members().stream().anyMatch(member -> member.storeId() == status.storeId());
+        boolean isAlone = status.members().stream().allMatch(member -> member.storeId() == status.storeId());
         boolean cannotCatchUp = runner.outOfServiceError() != null
                 || (status.leader().isEmpty() && runner.startup().nanosSinceStart() > leaderWaitNanos);
-        return hasWholeLog && cannotCatchUp ? UserFreshness.AS_OF_OWN_LOG : UserFreshness.UNKNOWN;
+        return hasWholeLog && (isAlone || cannotCatchUp) ? UserFreshness.AS_OF_OWN_LOG : UserFreshness.UNKNOWN;
+    }
+
+    @Override
+    public String refusal() {
+        String awaited =
+                runner.startup().isStarting() ? "" : cluster.engineStatus().bootstrapStatus();
+        return awaited.isEmpty()
+                ? UserFreshnessSource.super.refusal()
+                : "CLUSTERDOWN there is no cluster yet: " + awaited;
     }
 
     /** Without a leader, a command waits until after a member has fallen back on its own log. */

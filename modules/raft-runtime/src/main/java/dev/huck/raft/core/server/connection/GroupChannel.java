@@ -362,6 +362,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
 
     /** Submits a command that opens, closes or otherwise changes a session of the client's user. */
     public void changeSession(Command command) {
+        sessionsHaveOwners = false; // A member that goes back to an earlier release lowers the version.
         write(withUser(command, caller.userHash()));
     }
 

@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
  * again once the node knows them. Connection's thread only.
  */
 final class StartupAdmission {
-    private static final String UNKNOWN_USERS_ERROR =
-            "CLUSTERDOWN this node does not know the users until it has caught up with a leader; nothing was done";
     private static final String REVOKED_ERROR = "NOAUTH the login was checked with outdated users; connect again";
 
     private final SharedConnectionContext context;
@@ -65,7 +63,7 @@ final class StartupAdmission {
                 && user.isAuthenticated()
                 && !user.login().usedStartupPassword()
                 && !StatusCommands.include(context.commands().lookUp(command));
-        return isUnchecked ? UNKNOWN_USERS_ERROR : null;
+        return isUnchecked ? context.authenticator().freshness().refusal() : null;
     }
 
     private void confirm(ConnectionPrincipal user) {

@@ -53,7 +53,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     private Consumer<AclUserTable> largeRestoreListener = users -> {};
     private long index;
     private long term;
-    private long stamp;
+    private volatile long stamp;
     private long unverifiedUntil;
     private volatile long lastWriteIndex;
     private Configuration configuration = Configuration.EMPTY;
@@ -145,7 +145,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
         return new LogPosition(index, term);
     }
 
-    long stamp() {
+    public long stamp() {
         return stamp;
     }
 
