@@ -31,7 +31,7 @@ final class NodeIdentityFile implements GroupIdentity {
         CREATED,
         JOINED,
         LEARNER,
-        /** The node joins as a learner, and will promote itself. Then the mode becomes {@link #LEARNER}. */
+        /** The node is about to join, or joins as a learner and will promote itself. Then the mode becomes {@link #LEARNER}. */
         STAGING
     }
 
@@ -62,17 +62,25 @@ final class NodeIdentityFile implements GroupIdentity {
      *
      * @param directory the node's directory
      * @param newIdentity the identity to use if none is recorded yet
-     * @throws HuckException.StartFailed if the directory belongs to another engine, or the recorded address differs
+     * @param joins whether the node is to join a cluster
+     * @throws HuckException.StartFailed if the directory belongs to another engine or to a node that was to join, or the recorded address
+     *     differs
      */
-    static NodeIdentityFile open(Path directory, RatisMemberId newIdentity) throws IOException {
+    static NodeIdentityFile open(Path directory, RatisMemberId newIdentity, boolean joins) throws IOException {
         List<String> lines = checkEngine(directory);
         if (lines.isEmpty()) {
-            return create(directory, newIdentity);
+            return create(directory, newIdentity, joins);
         }
         if (lines.get(2).equals("-")) {
+            if (!joins && lines.get(3).equals("staging")) {
+                throw new HuckException.StartFailed(
+                        "ERR this node was started with --join, and has not joined yet: start it with --join again. To create a"
+                                + " new cluster, empty the directory " + directory,
+                        null);
+            }
             // No cluster knows this node yet, so it may take a new identity: a cluster may have refused its id or
             // address.
-            return create(directory, newIdentity);
+            return create(directory, newIdentity, joins);
         }
         RatisMemberId name = RatisMemberId.parse(lines.get(1));
         RatisUnsupportedFeatures.refuse(
@@ -108,8 +116,9 @@ final class NodeIdentityFile implements GroupIdentity {
         return lines;
     }
 
-    private static NodeIdentityFile create(Path directory, RatisMemberId name) throws IOException {
-        NodeIdentityFile empty = new NodeIdentityFile(directory, name, null, JoinMode.JOINED);
+    private static NodeIdentityFile create(Path directory, RatisMemberId name, boolean joins) throws IOException {
+        NodeIdentityFile empty =
+                new NodeIdentityFile(directory, name, null, joins ? JoinMode.STAGING : JoinMode.JOINED);
         empty.write();
         return empty;
     }

@@ -32,6 +32,7 @@ final class RatisMetadataFiles implements RaftStorageMetadataFile {
     private final Path folder;
     private final Consumer<IOException> onFailure;
     private volatile RaftStorageMetadata metadata;
+    private volatile boolean hasFailed;
 
     private RatisMetadataFiles(RaftStorage storage, Consumer<IOException> onFailure) throws IOException {
         this.folder = storage.getStorageDir().getCurrentDir().toPath();
@@ -70,10 +71,24 @@ final class RatisMetadataFiles implements RaftStorageMetadataFile {
         try {
             NodeIdentityFile.replace(folder.resolve(TERM_AND_VOTE), text.toString());
         } catch (IOException e) {
+            hasFailed = true;
             onFailure.accept(e);
             throw e;
         }
         metadata = next;
+    }
+
+    /** Whether Ratis has had a term or a vote that is not on disk. */
+    boolean hasFailed() {
+        return hasFailed;
+    }
+
+    /** Copies the configuration that comes with a snapshot, if it is newer. Ratis writes it only after the snapshot has purged the log. */
+    synchronized void copyIfNewer(LogEntryProto configuration) throws IOException {
+        Path copy = folder.resolve(CONFIGURATION_COPY);
+        if (configuration.getIndex() > configurationIndex(copy)) {
+            NodeIdentityFile.replace(copy, configuration.toByteArray());
+        }
     }
 
     /** Copies the configuration that Ratis has just tried to write. */

@@ -15,6 +15,7 @@ import dev.huck.raft.core.model.cluster.ProgramSummary;
 import dev.huck.raft.core.model.entry.SyncedEntries;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.FoundingTime;
 import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.TaskQueueThread;
@@ -137,6 +138,11 @@ final class RatisNode extends AbstractNode {
                 // A deposed leader may still count this node's earlier replica as a voter.
                 node.applier.startInTerm(unclaimedIn.term());
             }
+            if (isNew
+                    && identity.origin() == NodeIdentityFile.JoinMode.CREATED
+                    && environment.foundingTime().former() != 0) {
+                node.applier.startInTerm(environment.foundingTime().firstTerm());
+            }
             node.startReplica(identity, isNew);
             toClose = null;
             return node;
@@ -192,9 +198,13 @@ final class RatisNode extends AbstractNode {
                 environment,
                 host().clock(),
                 () -> agreed.configuration().protocol(),
-                newest == null ? 0 : newest.stamp());
+                Math.max(environment.foundingTime().former(), newest == null ? 0 : newest.stamp()));
         this.applier = new RatisStateMachineAdapter(time, identity, snapshots, links, replication, requests);
         applier.setMachine(machine, onDemand);
+        if (newest != null && newest.position().term() == 0 && identity.origin() == NodeIdentityFile.JoinMode.CREATED) {
+            // A restored backup has term 0.
+            applier.startInTerm(FoundingTime.termAt(environment.foundingTime().stampAfter(newest.stamp())));
+        }
         Command afterBackup = resources.commandAfterRestore(snapshots).orElse(null);
         RatisServer server = parent == null
                 ? new RatisServer(identity, options, transport.address(), applier)

@@ -11,7 +11,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
-/** Ratis's gRPC transport with Huck's appenders and its handler of votes. Ratis creates an instance from the class's name. */
+/** Ratis's gRPC transport with Huck's appenders and its handler of requests. Ratis creates an instance from the class's name. */
 final class RatisRpcType implements RpcType {
     @Override
     public String name() {
@@ -23,7 +23,7 @@ final class RatisRpcType implements RpcType {
         return new GrpcFactory(parameters) {
             @Override
             public GrpcServices newRaftServerRpc(RaftServer server) {
-                return super.newRaftServerRpc(RequestVoteHandler.wrap(server));
+                return super.newRaftServerRpc(RatisRpcHandler.wrap(server));
             }
 
             @Override

@@ -135,11 +135,17 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
 
     /** Makes this replica refuse the leaders of earlier terms. Called before Ratis starts. */
     void startInTerm(long term) {
-        minTerm = term;
+        minTerm = Math.max(minTerm, term);
     }
 
     RatisReplicatedTime time() {
         return time;
+    }
+
+    /** Returns null until Ratis has opened its storage. */
+    @Nullable
+    RatisMetadataFiles metadataFiles() {
+        return metadataFiles;
     }
 
     boolean isOnDisk() {

@@ -24,7 +24,8 @@ record RatisStorageRecovery(EngineResources resources) {
         long store = resources.environment().random().nextLong() | 1;
         return NodeIdentityFile.open(
                 directory,
-                new RatisMemberId(store, address, resources.options().id().orElse(address)));
+                new RatisMemberId(store, address, resources.options().id().orElse(address)),
+                resources.options().join().isPresent());
     }
 
     /** Recovers the default group. At a first start, restores a backup and creates a cluster if the options say so. */

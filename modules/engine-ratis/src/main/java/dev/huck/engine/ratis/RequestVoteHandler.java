@@ -1,8 +1,6 @@
 package dev.huck.engine.ratis;
 
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.RaftServer;
@@ -19,22 +17,7 @@ import org.apache.ratis.util.ProtoUtils;
 final class RequestVoteHandler {
     private RequestVoteHandler() {}
 
-    /** Returns a server that differs from the given one only in {@link RaftServer#requestVote}. */
-    static RaftServer wrap(RaftServer server) {
-        return (RaftServer) Proxy.newProxyInstance(
-                RaftServer.class.getClassLoader(), new Class<?>[] {RaftServer.class}, (proxy, method, arguments) -> {
-                    try {
-                        return method.getName().equals("requestVote")
-                                ? requestVote(server, (RequestVoteRequestProto) arguments[0])
-                                : method.invoke(server, arguments);
-                    } catch (InvocationTargetException e) {
-                        throw e.getTargetException();
-                    }
-                });
-    }
-
-    private static RequestVoteReplyProto requestVote(RaftServer server, RequestVoteRequestProto request)
-            throws IOException {
+    static RequestVoteReplyProto requestVote(RaftServer server, RequestVoteRequestProto request) throws IOException {
         Division division = server.getDivision(
                 ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()));
         // A division has a role once its log is open.

@@ -40,7 +40,7 @@ class ClusterInvitationHandlerTest {
     @BeforeEach
     void createCluster() throws IOException {
         disk = new FileSystemDisk(NodeIdentityFile.dataDirectory(directory));
-        NodeIdentityFile folder = NodeIdentityFile.open(directory, NAME);
+        NodeIdentityFile folder = NodeIdentityFile.open(directory, NAME, false);
         folder.setCluster(OWN, JoinMode.CREATED);
         log = Files.createDirectory(NodeIdentityFile.dataDirectory(directory).resolve(RatisServer.LOG_FOLDER));
         Options options = Options.builder()
@@ -61,7 +61,7 @@ class ClusterInvitationHandlerTest {
         assertEquals("", founder.invited(ClusterInvitationHandler.Invitation.parse(INVITATION.toString()), true, 1));
         assertEquals(1, stops.size());
         founder.onRatisStopped();
-        NodeIdentityFile next = NodeIdentityFile.open(directory, NAME);
+        NodeIdentityFile next = NodeIdentityFile.open(directory, NAME, false);
         assertEquals(INVITATION, new ClusterInvitationHandler.Invitation(next.cluster(), next.origin()));
         assertFalse(Files.exists(log));
     }
@@ -88,7 +88,7 @@ class ClusterInvitationHandlerTest {
 
     private void assertKeepsItsCluster() throws IOException {
         founder.onRatisStopped();
-        assertEquals(OWN, NodeIdentityFile.open(directory, NAME).cluster());
+        assertEquals(OWN, NodeIdentityFile.open(directory, NAME, false).cluster());
         assertTrue(Files.exists(log));
     }
 }

@@ -122,6 +122,21 @@ class RatisMetadataFilesTest {
         assertArrayEquals(ofSecondTerm, Files.readAllBytes(file));
     }
 
+    @Test
+    void joinerThatReachedNoMemberCreatesNoCluster() {
+        Options.Builder options = RatisTestNodes.options(folder);
+        Node.open(
+                        options.build().toBuilder()
+                                .join("127.0.0.1:" + FreeRatisPorts.next())
+                                .build(),
+                        RatisNodeTest.CounterState::machine)
+                .close();
+
+        HuckException refusal = assertThrows(
+                HuckException.StartFailed.class, () -> open(options.build()).close());
+        assertTrue(refusal.getMessage().contains("start it with --join again"), refusal::toString);
+    }
+
     private void emptyConfigurationAndDelete(String prefix) throws IOException {
         Files.write(find("raft-meta.conf"), new byte[0]);
         try (Stream<Path> files = Files.list(find("current"))) {

@@ -52,7 +52,7 @@ class RequestVoteHandlerTest {
                 .setStateMachine(new BaseStateMachine())
                 .build()) {
             server.start();
-            assertFalse(RequestVoteHandler.wrap(server)
+            assertFalse(RatisRpcHandler.wrap(server)
                     .requestVote(request)
                     .getServerReply()
                     .getSuccess());
