@@ -9,6 +9,7 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.TimeCorrection;
 import dev.huck.raft.api.WriteContext;
 import java.io.DataInput;
 import java.io.IOException;
@@ -44,6 +45,11 @@ class Rooms implements Machine {
     @Override
     public long nextTick() {
         return taken.values().stream().min(Long::compare).orElse(Long.MAX_VALUE);
+    }
+
+    @Override
+    public void timeCorrected(WriteContext context, TimeCorrection correction) {
+        taken.replaceAll((room, end) -> correction.move(end));
     }
 
     @Override

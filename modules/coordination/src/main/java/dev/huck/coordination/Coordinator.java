@@ -18,6 +18,7 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.RecreationAware;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.TimeCorrection;
 import dev.huck.raft.api.UnescapedErrors;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
@@ -143,6 +144,11 @@ public final class Coordinator implements Machine, LeaseAware, RecreationAware, 
         for (CoordinatorFeature feature : features) {
             feature.tick(context);
         }
+    }
+
+    @Override
+    public void timeCorrected(WriteContext context, TimeCorrection correction) {
+        tree.timeCorrected(context, correction);
     }
 
     @Override

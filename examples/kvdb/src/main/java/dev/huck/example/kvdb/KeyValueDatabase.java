@@ -94,6 +94,11 @@ public final class KeyValueDatabase implements Machine, DiskState {
     private void set(WriteContext context, Command command, Reply reply) throws IOException {
         byte[] key = command.bytes(0);
         long expiry = expiry(context.nanos(), command);
+        if (expiry != NEVER && !context.isTimeConfirmed()) {
+            // A correction of the time would end the key early, and moving all deadlines on disk is too much for one
+            // step.
+            throw new CommandException("ERR no key can get an expiry while the clocks disagree or have just jumped");
+        }
         byte[] previous = store.get(entry(KEY, key));
         if (previous == null) {
             store.put(COUNT, toBytes(count() + 1));

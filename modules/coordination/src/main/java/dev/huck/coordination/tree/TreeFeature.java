@@ -12,6 +12,7 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.TimeCorrection;
 import dev.huck.raft.api.WriteContext;
 import java.io.DataInput;
 import java.io.IOException;
@@ -145,6 +146,11 @@ public final class TreeFeature implements CoordinatorFeature {
     @Override
     public void tick(WriteContext context) {
         tree.expire(context);
+    }
+
+    /** Moves the deadlines of the tree. The leases of locks need no correction, because their clock never jumps. */
+    public void timeCorrected(WriteContext context, TimeCorrection correction) {
+        tree.moveDeadlines(context, correction);
     }
 
     @Override

@@ -24,6 +24,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
@@ -37,8 +40,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class RecreatedNamespaceTest {
     private static final Duration TTL = Duration.ofSeconds(5);
 
+    private volatile Duration clockError = Duration.ZERO;
+    private final InstantSource clock = () -> Instant.now().plus(clockError);
+
     @RegisterExtension
-    final TestCluster cluster = TestCluster.of(2, Coordinator::new);
+    final TestCluster cluster = TestCluster.of(2, Coordinator::new).options(options -> options.clock(clock));
 
     private HuckClient createShop() {
         create();
@@ -121,6 +127,22 @@ class RecreatedNamespaceTest {
             client.call("DELETE", "/k");
             client.call("AFTERBACKUP");
             assertGone(client, "CHANGES", 0);
+        }
+    }
+
+    @Test
+    void tokensRiseAlthoughTheClocksAreSetBack() throws Exception {
+        try (HuckClient client = createShop()) {
+            long highest = 0;
+            for (Duration error : List.of(Duration.ofHours(1), Duration.ZERO, Duration.ofDays(-3))) {
+                drop();
+                clockError = error;
+                create();
+                client.call("HOLD-GRANTS", 0);
+                long token = client.call("LOCK", "ACQUIRE", "/job", "TTL", 60).asLong();
+                assertTrue(token > highest, token + " after " + highest);
+                highest = token;
+            }
         }
     }
 

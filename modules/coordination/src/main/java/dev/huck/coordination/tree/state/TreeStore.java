@@ -4,6 +4,7 @@ import dev.huck.coordination.feature.CommandVersions;
 import dev.huck.coordination.feature.SessionKeys;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.TimeCorrection;
 import dev.huck.raft.api.WriteContext;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -85,6 +86,16 @@ public final class TreeStore implements SessionKeys {
         TreeTransaction transaction = new TreeTransaction(state, context);
         transaction.removeExpired(MAX_EXPIRED_PER_BATCH);
         commit(transaction, context);
+    }
+
+    /** Lets no time to live count a jump of the time. */
+    public void moveDeadlines(WriteContext context, TimeCorrection correction) {
+        if (correction.nanos() > 0) {
+            TreeTransaction transaction = new TreeTransaction(state, context);
+            state.deadlines()
+                    .forEach(each -> transaction.refresh(TreePath.of(each.path()), correction.move(each.nanos())));
+            commit(transaction, context);
+        }
     }
 
     @Override

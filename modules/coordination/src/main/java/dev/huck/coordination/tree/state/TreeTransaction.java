@@ -83,7 +83,8 @@ public final class TreeTransaction {
 
     /** Moves the deadline of an existing item that has one, without a change event and without new versions. */
     public void refresh(TreePath path, long deadline) {
-        StoredTreeItem item = Objects.requireNonNull(item(path));
+        StoredTreeItem item =
+                Objects.requireNonNull(Objects.requireNonNull(root.find(path)).item());
         root = root.withSameVersions(
                 path.names(), new StoredTreeItem(item.content(), item.created(), item.updated(), deadline, null));
         deadlines =
