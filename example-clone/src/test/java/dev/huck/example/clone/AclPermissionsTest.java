@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -98,6 +99,9 @@ class AclPermissionsTest {
     private static Map<String, String> refusals(RespTestClient wire) throws IOException {
         List<CommandInfoEntry> closed = commands.stream()
                 .filter(command -> !command.flags().contains("no_auth"))
+                // After a refused selection, the other commands get another error.
+                .sorted(Comparator.comparing(
+                        command -> List.of("select", "raft|group|use").indexOf(command.name())))
                 .toList();
         assertTrue(closed.size() > 150, closed.size() + " commands");
         List<Object> replies =

@@ -185,7 +185,8 @@ class AuditLogTest {
         assertLines(who + " command=\"FLUSHALL ASYNC\" outcome=ok");
         send("MULTI", "CONFIG SET hz 1", "EXEC");
         assertLines(
-                who + " command=\"CONFIG SET hz 1\" outcome=failed error=\"ERR CONFIG SET failed (possibly related to"
+                who
+                        + " command=\"CONFIG SET hz (redacted)\" outcome=failed error=\"ERR CONFIG SET failed (possibly related to"
                         + " argument 'hz') - a transaction has no access to a node's settings: send it before MULTI or after EXEC\"");
         for (int i = 0; i < 10; i++) {
             client.call("EVAL", "if ARGV[1] == 'y' then redis.call('flushdb') end", 0, "n");

@@ -166,7 +166,7 @@ class CloneMachineTest {
         byte[] later = ByteBuffer.allocate(12).putInt(7).array();
         IOException refusal = assertThrows(IOException.class, () -> restore(later));
         assertEquals(
-                "a snapshot of format 7; this version of the clone reads up to 3: install the one"
+                "a snapshot of format 7; this version of the clone reads up to 4: install the one"
                         + " that wrote it, or a newer one",
                 refusal.getMessage());
     }

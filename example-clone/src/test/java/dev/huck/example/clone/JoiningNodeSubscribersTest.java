@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("ci")
 class JoiningNodeSubscribersTest {
     @RegisterExtension
-    final TestCluster cluster = TestCluster.of(1, CloneMachine::new);
+    final TestCluster cluster = TestCluster.of(1, CloneMachine::new).options(options -> options.password("secret"));
 
     @Test
     void subscriberStaysConnectedWhileItsNodeJoins(@TempDir Path directory) throws IOException {
@@ -30,12 +30,15 @@ class JoiningNodeSubscribersTest {
         Options options = Options.builder()
                 .address("127.0.0.1:0")
                 .directory(directory)
+                .password("secret")
                 .join(cluster.node(0).address())
                 .build();
         cluster.kill(0);
         try (Node joining = Node.open(options, CloneMachine::new);
                 RespTestClient subscriber =
                         new RespTestClient(Integer.parseInt(joining.address().split(":")[1]))) {
+            // Only the startup password lets a client in before the node knows the users.
+            assertEquals("OK", subscriber.call("AUTH", "secret"));
             assertEquals(List.of("subscribe", "news", 1L), subscriber.call("SUBSCRIBE", "news"));
             cluster.restart(0);
             await().until(() -> cluster.send("PUBLISH", "news", "joined").asLong() == 1);

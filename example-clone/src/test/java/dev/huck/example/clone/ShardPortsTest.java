@@ -197,7 +197,7 @@ class ShardPortsTest {
         assertContains(master.call("EVAL", "#!lua\n" + other, 1, "b"), "non local key");
         assertEquals("3", master.call("EVAL", "#!lua flags=allow-cross-slot-keys\n" + other, 1, "b"));
 
-        Object session = master.call("RAFT", "SESSION", "OPEN");
+        Object session = usual.call("RAFT", "SESSION", "OPEN");
         String increment = "RAFT SESSION DO " + session + " 1 1 EVAL return(redis.call('incr','b')) 1 b";
         assertEquals("[3, 3]", pipeline(nodes.connectToMaster(0), increment, increment));
     }

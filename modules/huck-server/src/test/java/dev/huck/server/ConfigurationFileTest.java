@@ -88,7 +88,9 @@ class ConfigurationFileTest {
             Map<Setting, String> wanted = new EnumMap<>(Setting.class);
             for (Setting setting : settings) {
                 String value = RandomConfigFile.value(random);
-                if (random.nextBoolean() && ConfigurationFile.format(value).isPresent()) {
+                if (random.nextBoolean()
+                        && !value.isBlank()
+                        && ConfigurationFile.format(value).isPresent()) {
                     wanted.put(setting, value);
                 }
             }

@@ -153,12 +153,13 @@ class CoordinatorDataBrowserTest {
         NODE.send("blob", "put", "/app/open", "mine").orThrow();
         NODE.send("blob", "put", "/app/closed", "theirs").orThrow();
         acquire("/foreign", "other");
-        NODE.send("acl", "setuser", "app", "on", ">pw", "~/app", "~/app/open", "+@all")
+        NODE.send("acl", "setuser", "app", "on", ">pw", "~/app/open", "~/app/open/*", "+@all")
                 .orThrow();
-        String page = get(DATA + "keys&filter=/app", "app:pw");
+        String page = get(DATA + "keys&item=/app/open", "app:pw");
         assertContains("mine", page);
         assertFalse(page.contains("theirs"), page);
-        for (String query : List.of("keys", "keys&item=/app/closed", "lock", "lock&filter=/foreign")) {
+        for (String query :
+                List.of("keys", "keys&filter=/app", "keys&item=/app/closed", "lock", "lock&filter=/foreign")) {
             assertContains("403 NOPERM", get(DATA + query, "app:pw"));
         }
         assertContains("401 NOAUTH", get(DATA + "keys", ""));

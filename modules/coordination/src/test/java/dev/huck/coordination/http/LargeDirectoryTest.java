@@ -109,7 +109,7 @@ class LargeDirectoryTest {
     @Tag("ci")
     void deletionThatFailsHalfwayDoesNotClaimThatNothingChanged() throws IOException {
         put(10_001, i -> "/partly/" + i, "v");
-        NODE.send("ACL", "SETUSER", "u", "on", ">p", "+@all", "~/partly", "~/partly/1*")
+        NODE.send("ACL", "SETUSER", "u", "on", ">p", "+@all", "~/partly", "%R~/partly/*", "~/partly/1*")
                 .orThrow();
         try (RawHttpRequest http =
                 new RawHttpRequest(NODE.node(0), "DELETE /api/keys/partly", "", "Authorization: Basic dTpw")) {

@@ -224,7 +224,8 @@ class NodeStartFailureIT {
                     lines.get(0));
             assertEquals(
                     List.of("clone: can't start: could not join the cluster at 127.0.0.1:" + unusedPort
-                            + ": no answer. Check that a member runs there and that it can reach " + node.address()),
+                            + ": no answer. Check that a member runs there and that it can reach " + node.address()
+                            + ", and that this node has the cluster's password (--auth-file) and peer secret, if any"),
                     lines.stream()
                             .filter(line -> line.contains("could not join"))
                             .toList());

@@ -69,7 +69,7 @@ public final class TransactionBuiltins {
     /** Returns what the log gets of a queued command. {@code CONFIG SET} fails whatever its values are, and those may be secrets. */
     public static Command forLog(Command command) {
         boolean hasValues = command.name().equals("config") && command.count() > 2 && command.is(0, "set");
-        return hasValues ? Command.of(command.typedName(), command.bytes(0), command.bytes(1), "") : command;
+        return hasValues ? Command.of(command.typedName(), command.bytes(0), command.bytes(1), "(redacted)") : command;
     }
 
     private static void pubSub(ReadContext context, Command command, Reply reply) {

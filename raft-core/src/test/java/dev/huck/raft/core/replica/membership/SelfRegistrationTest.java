@@ -409,7 +409,7 @@ class SelfRegistrationTest {
         askedWithin(100 * SECOND);
         assertEquals(
                 "ERR could not join the cluster at " + why
-                        + ". Check that a member runs there and that it can reach host:9",
+                        + ". Check that a member runs there and that it can reach host:9, and that this node has the cluster's password (--auth-file) and peer secret, if any",
                 ended.getMessage());
     }
 

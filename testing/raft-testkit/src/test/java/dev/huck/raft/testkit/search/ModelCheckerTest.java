@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.core.consensus.Raft;
 import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.entry.ReplicatedTime;
 import dev.huck.raft.core.model.message.RaftMessage;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -114,7 +115,7 @@ class ModelCheckerTest {
     private static boolean exists(String name) {
         String type = name.substring(0, name.indexOf('.'));
         String field = name.substring(name.indexOf('.') + 1);
-        return Stream.of(Raft.class, RaftMessage.class, Member.class)
+        return Stream.of(Raft.class, RaftMessage.class, Member.class, ReplicatedTime.class)
                 .map(Class::getPackageName)
                 .flatMap(place -> Stream.of("", "MembershipChanger$", "RaftMessage$", "RaftEffect$", "RaftLog$")
                         .map(outer -> place + "." + outer + type))

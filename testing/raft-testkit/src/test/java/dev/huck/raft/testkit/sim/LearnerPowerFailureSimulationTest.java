@@ -23,7 +23,7 @@ class LearnerPowerFailureSimulationTest {
 
     @Test
     void learnerTruncatesLostEntriesInItsLog() {
-        assertTrue(run(2810).marks().contains(CoverageMark.CONFLICTING_ENTRIES_TRUNCATED), CASE_MISSED);
+        assertTrue(run(8).marks().contains(CoverageMark.CONFLICTING_ENTRIES_TRUNCATED), CASE_MISSED);
         assertFalse(isDiskEmptied, CASE_MISSED);
     }
 

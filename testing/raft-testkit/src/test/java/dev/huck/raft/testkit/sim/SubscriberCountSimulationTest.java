@@ -78,6 +78,9 @@ class SubscriberCountSimulationTest {
         @Override
         public void replied(SimConnection from, List<SimReply> more) {
             replies.addAll(more);
+            if (more.stream().anyMatch(SimReply::isError)) {
+                close(); // A starting node may refuse a subscription.
+            }
         }
 
         @Override

@@ -39,6 +39,9 @@ public final class GroupSwitchingClient extends ReconnectingClient {
     private int connectionNumber;
     /** The selected group, according to the replies so far. */
     private String selected = Groups.DEFAULT;
+
+    /** The group of the last selection, if that was refused. */
+    private @Nullable String refused;
     /** The groups in which a last write must still succeed; null before {@link #finish}. */
     private @Nullable List<String> remaining;
 
@@ -153,7 +156,10 @@ public final class GroupSwitchingClient extends ReconnectingClient {
                 answered(sent.operation, reply);
             } else if ("OK".equals(reply.text())) {
                 selected = sent.group;
-            } else if (!FAILED_SELECTION.matcher(String.valueOf(reply.text())).lookingAt()) {
+                refused = null;
+            } else if (FAILED_SELECTION.matcher(String.valueOf(reply.text())).lookingAt()) {
+                refused = sent.group;
+            } else {
                 world.violated("answers", "RAFT GROUP USE is answered with " + reply);
             }
             refusal = reply.isError() ? reply.text() : refusal;
@@ -168,6 +174,11 @@ public final class GroupSwitchingClient extends ReconnectingClient {
     }
 
     private void answered(SimClientOperation operation, SimReply reply) {
+        if (refused == null
+                ? String.valueOf(reply.text()).contains("choice of a group")
+                : !refused.equals(selected) && !reply.isError()) {
+            world.violated("a refused selection stops commands", operation + " is answered with " + reply);
+        }
         workload.answered(operation, selected, reply);
         if (operation.outcome == OperationOutcome.DONE) {
             onDone.accept(selected, node());
@@ -189,5 +200,6 @@ public final class GroupSwitchingClient extends ReconnectingClient {
         }
         outstanding.clear();
         selected = Groups.DEFAULT;
+        refused = null;
     }
 }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RegisterWorkload {
     private static final long SEARCH_STEPS = 200_000;
-    private static final Pattern REFUSAL = Pattern.compile("(TRY|CLUSTERDOWN|BUSY|MACHINE|NOTFOUND) ");
+    private static final Pattern REFUSAL = Pattern.compile("(TRY|CLUSTERDOWN|BUSY|MACHINE|NOTFOUND|ERR not done:) ");
 
     private final SimWorld world;
     private final SimulationRunProfile profile;

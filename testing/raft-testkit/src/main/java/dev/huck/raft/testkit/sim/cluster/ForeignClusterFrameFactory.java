@@ -15,7 +15,7 @@ import java.util.zip.CRC32C;
  */
 final class ForeignClusterFrameFactory {
     /** No simulated cluster reaches this term by itself. */
-    static final long FIRST_TERM = 1_000_000;
+    static final long FIRST_TERM = 1L << 62;
 
     private ForeignClusterFrameFactory() {}
 
