@@ -39,7 +39,7 @@ class PeerPasswordIT {
     private static final String OLD = "the old password";
     private static final String NEW = "the new password";
     private static final List<String> ALL = List.of("a", "b", "c");
-    private static final UnaryOperator<Options.Builder> NO_PASSWORD = options -> options;
+    private static final UnaryOperator<Options.Builder> NO_PASSWORD = UnaryOperator.identity();
 
     @TempDir
     Path folder;

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param basis what has confirmed that time
  * @param clockId see {@link dev.huck.raft.core.platform.env.NodeEnvironment#clockId}
  */
+@SuppressWarnings("EnumOrdinal") // The order of Basis is part of the protocol.
 public record ClockReport(long wall, long believed, Basis basis, long clockId) {
     private static final String WALL = "wall";
     private static final String BELIEVED = "agreed";

@@ -25,6 +25,7 @@ import javax.crypto.spec.SecretKeySpec;
  * @param ability what the sender could prove of this password after a restart
  * @param required the proof that the sender requires
  */
+@SuppressWarnings("EnumOrdinal") // The order of PeerProof is part of the protocol.
 record PasswordClaim(String hash, String password, PeerProof ability, PeerProof required) {
     /** With this limit, all claims of a node fit into one message of the handshake. */
     static final int MAX_PASSWORD_BYTES = 1024;
