@@ -241,7 +241,9 @@ class SwitchoverIT {
         RequiredPrograms.require("redis-server");
         int redis = own(new ReferenceRedisServer(folder)).port();
         int target = port(start(1, 0), 0);
-        String[] changes = {"ACL SETUSER app on >secret +get", "CONFIG SET notify-keyspace-events xEK"};
+        String[] changes = {
+            "ACL SETUSER app on >secret +get", "CONFIG SET notify-keyspace-events xEK maxmemory-policy allkeys-lru"
+        };
         assertEquals("[OK, OK]", ask(redis, changes));
         RespTestClient worker = own(connect(redis));
         worker.send("BLPOP", "jobs", 0);

@@ -97,7 +97,7 @@ class MixedVersionCommandsIT {
             second.terminate();
             second.program(release).launch();
             assertTrue(second.awaitExit() != 0, "a node of the release can't follow any more");
-            assertTrue(second.stderr().contains("version 6"), second.stderr());
+            assertTrue(second.stderr().contains("version 7"), second.stderr());
         }
     }
 

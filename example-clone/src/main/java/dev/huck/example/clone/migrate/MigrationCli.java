@@ -3,6 +3,7 @@ package dev.huck.example.clone.migrate;
 import dev.huck.example.clone.migrate.RedisImportSession.ExistingDataPolicy;
 import dev.huck.example.clone.store.ReplicatedSettings;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.Result;
 import dev.huck.raft.api.internal.PathNames;
 import dev.huck.raft.api.internal.Texts;
 import java.nio.file.Path;
@@ -10,7 +11,6 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -139,8 +139,11 @@ public final class MigrationCli {
 
     /** The cluster refuses that itself, unless it has an earlier command version or has begun its copy with one. */
     private static void requireNoEviction(MigrationTargetClient cluster) throws InterruptedException {
-        Map<String, String> info = cluster.info("memory");
-        if (!info.getOrDefault("maxmemory", "0").equals("0") && !"noeviction".equals(info.get("maxmemory_policy"))) {
+        // Without a limit, INFO gives the size of the heap.
+        boolean hasLimit = cluster.ask("CONFIG", "GET", "maxmemory") instanceof Result.Array pair
+                && pair.elements().size() == 2
+                && !pair.elements().get(1).asString().equals("0");
+        if (hasLimit && !"noeviction".equals(cluster.info("memory").get("maxmemory_policy"))) {
             throw new MigrationException(ReplicatedSettings.EVICTS_COPY
                     + ". Send it CONFIG SET maxmemory 0. If it already has a copy, and evicted_keys in its INFO is not 0, run"
                     + " follow once with --replace");

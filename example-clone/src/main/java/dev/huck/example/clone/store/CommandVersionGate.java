@@ -145,6 +145,10 @@ public final class CommandVersionGate {
                         && command.name().equals("raft")
                         && command.count() > 0
                         && VERSION_6_RAFT_SUBCOMMANDS.contains(command.string(0).toLowerCase(Locale.ROOT)))
+                || (context.version() < HUCK_2_VERSION
+                        && command.name().equals("raft")
+                        && command.count() > 0
+                        && command.is(0, "release"))
                 || SyntaxVersions.lacksName(Math.max(context.version(), REDIS_7_4_VERSION), command)
                 || (isBeforeRedis74(context) && Redis74Syntax.isUnknownToAcl(command));
     }

@@ -39,10 +39,10 @@ class CorrectedTimeTest {
             long corrected = Instant.now().plus(outage).getEpochSecond();
             Await.until(
                     "the time is corrected",
-                    () -> ((Result.Array) cluster.send("TIME"))
+                    () -> Long.parseLong(((Result.Array) cluster.send("TIME"))
                                     .elements()
                                     .get(0)
-                                    .asLong()
+                                    .asString())
                             >= corrected);
             cluster.send("KEY", "PUT", "/later", "write");
             assertNotEquals(new Result.Nil(), cluster.send("KEY", "GET", "/session"));

@@ -263,6 +263,16 @@ class RestorePlanTest {
     }
 
     @Test
+    void partThatOnlyABackupHasIsNotReportedAsMissing() throws IOException {
+        cluster.write("shard-0", 1_000, cluster.split("mset", 2));
+        cluster.write("shard-1", 2_000, SET);
+        cluster.backUp("shard-1");
+        cluster.write("shard-1", 3_000, SET);
+        cluster.confirm(20_000);
+        assertEquals(List.of(), cluster.planOfCluster(null).warnings());
+    }
+
+    @Test
     void commandWithAPartThatWasNotArchivedIsLeftOutUnlessThatPartHasFailed() throws IOException {
         cluster.write("shard-0", 500, SET);
         cluster.write("shard-0", 1_000, cluster.split("mset", 2));

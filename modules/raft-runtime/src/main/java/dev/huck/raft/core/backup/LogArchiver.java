@@ -219,8 +219,8 @@ final class LogArchiver {
             }
             if (first != next && hasWritten) {
                 LOG.warn(
-                        "this node has not archived the entries {} to {}: it has received a snapshot instead, or the"
-                                + " backup folder was too slow. A backup follows, unless another node has them",
+                        "this node has not archived the entries {} to {}: it has received a snapshot instead, the"
+                                + " backup folder was too slow, or they exceeded half of --memory-budget. A backup follows, unless another node has them",
                         next,
                         first - 1);
             }

@@ -38,6 +38,9 @@ final class SplitCommandCut {
     private final Map<String, ArchiveEnd> original;
     private final Map<Long, List<Part>> commands = new LinkedHashMap<>();
 
+    /** For each shard, the time of the newest backup before its end. The archive may lack the entries that this backup covers. */
+    private final Map<String, Long> backedUpUntil = new TreeMap<>();
+
     /** For each shard, the parts that are restored. */
     private final Map<String, Deque<Part>> kept = new TreeMap<>();
 
@@ -48,6 +51,17 @@ final class SplitCommandCut {
     SplitCommandCut(Map<String, ArchiveFolder> archives, Map<String, ArchiveEnd> ends) throws IOException {
         this.shards = SplitCommandParts.read(archives, ends);
         this.original = Map.copyOf(ends);
+        for (Map.Entry<String, ArchiveFolder> shard : archives.entrySet()) {
+            for (ArchiveFolder.Backup backup : shard.getValue().backups()) {
+                if (backup.index()
+                        < Objects.requireNonNull(ends.get(shard.getKey()))
+                                .position()
+                                .index()) {
+                    backup.readHeaderIfIntact()
+                            .ifPresent(header -> backedUpUntil.merge(shard.getKey(), header.stamp(), Math::max));
+                }
+            }
+        }
         shards.forEach((shard, found) -> {
             found.parts().forEach(part -> commands.computeIfAbsent(part.tag().command(), id -> new ArrayList<>())
                     .add(part));
@@ -176,6 +190,7 @@ final class SplitCommandCut {
     /** Describes the commands near the ends that are restored in some shards only. */
     List<String> describePartial() {
         List<List<Part>> partial = commands.values().stream()
+                .filter(parts -> !mayBeCompletedByBackups(parts))
                 .map(parts -> parts.stream().filter(this::isKept).toList())
                 .filter(parts ->
                         !parts.isEmpty() && parts.size() < parts.get(0).tag().parts())
@@ -193,6 +208,15 @@ final class SplitCommandCut {
                     + " more commands are restored in some shards only");
         }
         return lines;
+    }
+
+    private boolean mayBeCompletedByBackups(List<Part> parts) {
+        long covering = backedUpUntil.entrySet().stream()
+                .filter(shard -> parts.stream()
+                        .allMatch(part -> !part.shard().equals(shard.getKey()) && part.time() <= shard.getValue()))
+                .count();
+        return parts.stream().allMatch(this::isKept)
+                && parts.size() + covering >= parts.get(0).tag().parts();
     }
 
     private static String describe(Part part) {

@@ -329,7 +329,8 @@ public final class PeerPasswordPolicy implements PeerPasswords {
         }
         return awaitsUpgrade(status)
                 ? "all members are upgraded, and the cluster uses version " + MIN_PROTOCOL + " of the peer protocol"
-                : "these members run with the current password, or are removed: " + String.join(", ", lacking);
+                : "this node and these members run with the same password (--auth-file), or they are removed: "
+                        + String.join(", ", lacking);
     }
 
     // ---- the file
