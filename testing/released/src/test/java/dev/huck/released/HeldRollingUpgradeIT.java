@@ -174,7 +174,7 @@ class HeldRollingUpgradeIT {
         hold(a.useCurrentBuild()).start();
         cluster.awaitCaughtUp();
         String refusal = String.valueOf(a.ask("RAFT", "VERSION", "RAISE"));
-        assertTrue(refusal.contains("node b runs an earlier release"), refusal);
+        assertTrue(refusal.contains("the program of b lacks version"), refusal);
         assertEquals(0, b.terminate(), b.stderr());
         hold(b.useCurrentBuild()).start();
         assertHeld(a);
