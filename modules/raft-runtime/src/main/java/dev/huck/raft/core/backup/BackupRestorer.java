@@ -188,11 +188,6 @@ public final class BackupRestorer {
                 .withFounded(true);
     }
 
-    /** Returns a text that tells a snapshot from all others. */
-    static String id(SnapshotInfo info) {
-        return info.position().term() + "-" + info.position().index() + "-" + info.stamp() + "-" + info.digest();
-    }
-
     /** Refuses {@code --restore} for the directory of a node, unless that restore has created it. Changes nothing. */
     public static void checkExistingNode(Disk disk, Options options, NodeRecord node) throws IOException {
         if (options.restore().isEmpty()) {

@@ -90,7 +90,7 @@ record BackupSet(Path path) {
 
     private String identityOf(String group) throws IOException {
         try (Disk.File file = ReadOnlyDisk.openFile(fileOf(group))) {
-            return " " + BackupRestorer.id(BackupFile.readHeader(file, fileName(group)));
+            return " " + PreparedBackup.snapshotId(BackupFile.readHeader(file, fileName(group)));
         }
     }
 }

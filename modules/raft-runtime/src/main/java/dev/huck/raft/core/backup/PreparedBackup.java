@@ -28,7 +28,7 @@ public record PreparedBackup(BackupSource source, GroupDirectory groups, boolean
 
     /** Returns a text that tells the resulting snapshot from all others. */
     String id(SnapshotInfo info) {
-        return BackupRestorer.id(info) + "-" + groups.toString().hashCode() + "-" + isHeld;
+        return snapshotId(info) + "-" + groups.toString().hashCode() + "-" + isHeld;
     }
 
     /** Saves the snapshot at the backup's position. */
@@ -81,5 +81,10 @@ public record PreparedBackup(BackupSource source, GroupDirectory groups, boolean
         for (int length = in.read(chunk); length >= 0; length = in.read(chunk)) {
             out.write(chunk, 0, length);
         }
+    }
+
+    /** Returns a text that tells a snapshot from all others. */
+    static String snapshotId(SnapshotInfo info) {
+        return info.position().term() + "-" + info.position().index() + "-" + info.stamp() + "-" + info.digest();
     }
 }
