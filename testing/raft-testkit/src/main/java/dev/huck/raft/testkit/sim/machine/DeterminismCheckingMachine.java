@@ -15,6 +15,7 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Responder;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.StateChecksum;
+import dev.huck.raft.api.TimeCorrection;
 import dev.huck.raft.api.VersionAware;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
@@ -247,6 +248,21 @@ public final class DeterminismCheckingMachine extends ForwardingMachine implemen
             throw e;
         }
         applied(context, "tick", "");
+    }
+
+    /** A correction changes the state, and so needs a position of its own: the last before its entry's commands. */
+    @Override
+    public void timeCorrected(WriteContext context, TimeCorrection correction) throws IOException {
+        beforeApply(context);
+        try {
+            super.timeCorrected(context, correction);
+        } catch (RuntimeException e) {
+            agreement.failed("timeCorrected", e);
+            throw e;
+        }
+        current = StateMachineSafetyCheck.position(context.index(), 0) - 1;
+        position = Math.max(position, current);
+        agreement.applied(nodeName, current, "timeCorrected", correction.toString());
     }
 
     /** Forwards the state machine's calls to the real applier, and records the results of writes. */
