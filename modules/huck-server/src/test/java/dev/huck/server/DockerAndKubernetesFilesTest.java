@@ -191,7 +191,7 @@ class DockerAndKubernetesFilesTest {
                 "backup-dir /bucket/new",
                 "restore /bucket/old",
                 "restore-nodes 6",
-                "restore-release yes",
+                "restore-release true",
                 "max-sessions 2000000")) {
             assertTrue(settings.contains("\n" + line + " "), line + " is not in " + settings);
         }
