@@ -515,6 +515,9 @@ final class LogReplicator {
      */
     private void answered(PeerProgress peer, long answeredRound) {
         if (answeredRound > peer.round && answeredRound <= round) {
+            if (silentFor(peer) > raft.settings().electionMinNanos()) {
+                peer.ignoredChunks = 0; // The peer may have stopped because of a chunk's terms.
+            }
             peer.round = answeredRound;
             peer.answeredAt = raft.now;
             peer.askedAt = sentAt(answeredRound);

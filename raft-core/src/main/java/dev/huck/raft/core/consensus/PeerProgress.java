@@ -102,7 +102,7 @@ final class PeerProgress {
     RaftMessage.@Nullable Applied applied;
     /** The snapshot that is being sent to the peer. */
     LogPosition snapshot = LogPosition.START;
-    /** How often a chunk of the current transfer was repeated while the quorum needed the peer. */
+    /** How often a chunk of the current transfer was repeated since the peer was last silent. */
     int ignoredChunks;
     /**
      * The member that sends the snapshot, when that member last reported that it is still reading the snapshot, and the

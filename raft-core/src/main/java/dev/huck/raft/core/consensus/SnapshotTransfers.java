@@ -16,10 +16,10 @@ import java.util.Comparator;
  */
 final class SnapshotTransfers {
     /**
-     * A peer that has ignored so many chunks may have been downgraded. If no quorum can record that without the peer, it gets further
-     * chunks in the oldest version of the protocol.
+     * A peer that has ignored so many chunks while it kept responding may have been downgraded, and may need the snapshot before
+     * it can say so. It gets further chunks in the oldest version of the protocol.
      */
-    private static final int MAX_IGNORED_CHUNKS = 4;
+    private static final int MAX_IGNORED_CHUNKS = 8;
 
     /** Election timeouts without progress after which another member is asked to send the snapshot. */
     private static final long SOURCE_TIMEOUTS = 2;
@@ -199,9 +199,7 @@ final class SnapshotTransfers {
 
     /** Requests a chunk again after the reply timeout, from another member if the transfer has stalled. */
     void resend(PeerProgress peer) {
-        peer.ignoredChunks = raft.configuration().isQuorum(this::takesEntries)
-                ? 0
-                : Math.min(peer.ignoredChunks + 1, MAX_IGNORED_CHUNKS);
+        peer.ignoredChunks = Math.min(peer.ignoredChunks + 1, MAX_IGNORED_CHUNKS);
         if (peer.source != raft.self && !isSourceProgressing(peer)) {
             CoverageMark.SNAPSHOT_SOURCE_TIMES_OUT.reach();
             switchSnapshotSource(peer);
@@ -217,11 +215,6 @@ final class SnapshotTransfers {
             }
         }
         readChunk(peer);
-    }
-
-    private boolean takesEntries(long member) {
-        PeerProgress peer = replicator.progressOf(member);
-        return replicator.isResponsive(member) && (peer == null || peer.mode != PeerProgress.ReplicationMode.SNAPSHOT);
     }
 
     /** Requests the chunk that a peer's reply asks for. Returns true if the peer has the whole snapshot instead. */

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.api.spi.LogStore;
@@ -86,7 +85,7 @@ final class AppliedEntriesStayTest {
         writeWhileThirdNodeIsDown();
         forgetWrite();
         continueWithoutKeeper(bySnapshot);
-        for (int start = 0; start < 6; start++) {
+        for (int start = 0; start < 12; start++) {
             keeper.start(options());
             String message = cluster.awaitFailure(keeper.node.closed()).getMessage();
             assertTrue(message.contains("entries up to " + write.index() + " are committed on this node"), message);
@@ -123,15 +122,12 @@ final class AppliedEntriesStayTest {
     }
 
     @Test
-    void nodeThatIgnoresChunksWithTermsGetsThemWithoutIfTheQuorumNeedsIt() {
+    void nodeThatIgnoresChunksWithTermsGetsThemWithout() {
         writeWhileThirdNodeIsDown();
         continueWithoutKeeper(true);
         cluster.loses = envelope -> envelope.message() instanceof RaftMessage.InstallSnapshot chunk
                 && !chunk.committed().ends().isEmpty();
         keeper.start(options());
-        cluster.run(20_000);
-        assertEquals(0, keeper.node.raft().snapshot().index());
-        kill(absent.node.status().role() == Role.LEADER ? forgetter : absent);
         cluster.runUntil(() -> keeper.node.raft().snapshot().index() > write.index());
     }
 
