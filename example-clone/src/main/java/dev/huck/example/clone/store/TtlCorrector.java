@@ -29,7 +29,7 @@ public final class TtlCorrector {
         }
     }
 
-    /** Moves the deadlines. That is no change of a key for {@code WATCH} or for notifications. */
+    /** Moves the deadlines. A moved deadline triggers neither {@code WATCH} nor a notification. */
     public void correct(WriteContext context, TimeCorrection correction) {
         if (correction.wallNanos() > 0 && !deadlines.isEmpty()) {
             long millis = TimeUnit.NANOSECONDS.toMillis(correction.wallNanos()) + 1;

@@ -16,8 +16,8 @@ import java.util.Comparator;
  */
 final class SnapshotTransfers {
     /**
-     * A peer that has ignored so many chunks while it kept responding may have been downgraded, and may need the snapshot before
-     * it can say so. It gets further chunks in the oldest version of the protocol.
+     * A responsive peer that ignores this many chunks may have been downgraded, and may be unable to report that without the
+     * snapshot. The peer then gets further chunks in the oldest version of the protocol.
      */
     private static final int MAX_IGNORED_CHUNKS = 8;
 

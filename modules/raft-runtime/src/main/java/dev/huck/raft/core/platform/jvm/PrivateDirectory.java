@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 
-/** Takes the rights to a node's directory from the other users of the host, whoever has created the directory and its files. */
+/** Makes a node's directory private to its owner, even if the directory or its files already existed with wider permissions. */
 final class PrivateDirectory {
     private static final Logger LOG = EngineLogger.of(PrivateDirectory.class);
     private static final Set<PosixFilePermission> OF_OWNER = PosixFilePermissions.fromString("rwx------");

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Keeps whoever can't log in as an administrator from connecting as a peer, in a cluster without a peer secret or certificates.
+ * Requires an administrator's password from each peer, in a cluster without a peer secret or certificates.
  *
  * <p>A node asks more of its peers only when all members have shown that they can give it, also after a restart. That holds for a
  * stronger proof and for a newer password, so neither an upgrade nor a change of the password splits the cluster. The requirement

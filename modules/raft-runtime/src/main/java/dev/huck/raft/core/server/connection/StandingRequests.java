@@ -9,7 +9,7 @@ import java.util.Queue;
 import java.util.function.BooleanSupplier;
 
 /**
- * The requests of one client that outlast the check of their permissions: commands that wait, and streams. Each change of the users
+ * The requests of one client that keep running after their permissions were checked: commands that wait, and streams. Each change of the users
  * checks them again, and the client is disconnected if it could not send one of them any more. Thread-safe.
  */
 final class StandingRequests {
