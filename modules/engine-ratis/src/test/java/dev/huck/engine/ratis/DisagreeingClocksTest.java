@@ -141,9 +141,14 @@ class DisagreeingClocksTest {
     @Test
     void wrongClockOfARatisLeaderIsOutvoted() throws Exception {
         start("ratis", 3);
-        ask("set", "old", "v", "ex", HOUR);
         String leader = nodes.get(0).awaitLeader(RatisTestNodes.TIMEOUT).orElseThrow();
-        clocks.get(nodes.stream().map(Node::address).toList().indexOf(leader)).shift = OUTAGE;
+        ShiftedClock wrong =
+                clocks.get(nodes.stream().map(Node::address).toList().indexOf(leader));
+        // The first node goes by its own clock until it has read the clocks of those that joined.
+        wrong.shift = Duration.ofSeconds(-10);
+        awaitProblem("behind the cluster's time, and is ignored");
+        ask("set", "old", "v", "ex", HOUR);
+        wrong.shift = OUTAGE;
 
         ask("set", "during", "v", "ex", HOUR);
         awaitProblem("ahead of the cluster's time, and is ignored");
