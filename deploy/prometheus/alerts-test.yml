@@ -36,6 +36,10 @@ tests:
         values: 0x15
       - series: huck_problems{instance="a", kind="disk_full"}
         values: 1x9 0x5
+      - series: huck_problems{instance="a", kind="heap_full"}
+        values: 1x9 0x5
+      - series: huck_problems{instance="b", kind="heap_low"}
+        values: 1x9 0x5
       - series: huck_problems{instance="b", kind="slow_disk"}
         values: 1x9 0x5
       - series: huck_problems{instance="b", kind="restored"}
@@ -57,6 +61,10 @@ tests:
           - labels: '{alertname="HuckNodeMustNotStop", instance="a"}'
             value: 1
           - labels: '{alertname="HuckDiskRefusesWrites", kind="disk_full"}'
+            value: 1
+          - labels: '{alertname="HuckHeapRefusesWrites", kind="heap_full"}'
+            value: 1
+          - labels: '{alertname="HuckHeapLow", kind="heap_low"}'
             value: 1
           - labels: '{alertname="HuckRestoreWaits", kind="restored"}'
             value: 1

@@ -63,6 +63,22 @@ groups:
           summary: "a disk is so full that writes get OOM"
           description: "RAFT HEALTH names the node. Delete data, free some space, or move to a larger disk."
 
+      - alert: HuckHeapRefusesWrites
+        expr: max without (instance) (huck_problems{kind="heap_full"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "a heap is so full that writes get OOM"
+          description: "RAFT HEALTH names the node, and MEMORY STATS what fills its heap. Delete data, or start all nodes with a larger heap."
+
+      - alert: HuckHeapLow
+        expr: max without (instance) (huck_problems{kind="heap_low"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "a heap will soon be too full for more data"
+          description: "RAFT HEALTH names the node, and MEMORY STATS what fills its heap. Delete data, or start all nodes with a larger heap."
+
       - alert: HuckRestoreWaits
         expr: max without (instance) (huck_problems{kind="restored"}) > 0
         for: 5m
@@ -73,7 +89,7 @@ groups:
 
       # The excluded kinds have alerts of their own.
       - alert: HuckProblem
-        expr: max without (instance) (huck_problems{kind!~"down|link|large_packets|disk_full|snapshots|backups|restored"}) > 0
+        expr: max without (instance) (huck_problems{kind!~"down|link|large_packets|disk_full|heap_full|heap_low|snapshots|backups|restored"}) > 0
         for: 5m
         labels: {severity: warning}
         annotations:

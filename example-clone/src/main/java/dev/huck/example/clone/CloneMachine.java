@@ -27,6 +27,7 @@ import dev.huck.example.clone.command.key.SortCommand;
 import dev.huck.example.clone.command.list.ListCommands;
 import dev.huck.example.clone.command.list.ListIndexCommands;
 import dev.huck.example.clone.command.list.ListMoveAndPopCommands;
+import dev.huck.example.clone.command.memory.FreeingCommands;
 import dev.huck.example.clone.command.memory.GrantedMemory;
 import dev.huck.example.clone.command.memory.HeapSizeProposer;
 import dev.huck.example.clone.command.memory.KeyEvictor;
@@ -78,6 +79,7 @@ import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.KeyListener;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.MemoryAccount;
 import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.ReadHandler;
 import dev.huck.raft.api.ReplicationInfo;
@@ -86,6 +88,7 @@ import dev.huck.raft.api.ShortReads;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.TimeCorrection;
 import dev.huck.raft.api.UnescapedErrors;
+import dev.huck.raft.api.VersionAware;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
@@ -102,7 +105,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine of the Redis clone: the keys, their values and the Redis commands that work on them. */
-public final class CloneMachine implements Machine, ShortReads, UnescapedErrors {
+public final class CloneMachine implements Machine, ShortReads, UnescapedErrors, VersionAware, MemoryAccount {
 
     /** A fast command takes a time in proportion to its arguments, as {@code MGET} does. */
     private static final int MAX_SHORT_READ_ARGUMENTS = 32;
@@ -131,6 +134,8 @@ public final class CloneMachine implements Machine, ShortReads, UnescapedErrors 
     private final Set<String> fastCommands;
     /** The number of key changes that the newest snapshot of this node contains. Not replicated. */
     private volatile long savedChanges;
+
+    private volatile int versionInUse = CommandVersionGate.HUCK_2_VERSION;
 
     /** Creates an empty state machine that does not depend on the heap size of this process. */
     public CloneMachine() {
@@ -364,6 +369,9 @@ public final class CloneMachine implements Machine, ShortReads, UnescapedErrors 
     public Map<String, String> settings() {
         Map<String, String> settings = new HashMap<>(database.settings().all());
         settings.put(ReplicatedSettings.HEAP_SIZE, Long.toString(heapSize.effectiveSize()));
+        settings.put(
+                ReplicatedSettings.REDELIVER_AFTER,
+                Long.toString(database.settings().redeliverAfter(versionInUse)));
         return settings;
     }
 
@@ -412,6 +420,17 @@ public final class CloneMachine implements Machine, ShortReads, UnescapedErrors 
     }
 
     @Override
+    public void setVersionInUse(int version, String recordedSchema) {
+        versionInUse = version;
+        redelivery.setVersion(version);
+    }
+
+    @Override
+    public boolean addsState(int version) {
+        return false;
+    }
+
+    @Override
     public VersionRange versions() {
         return new VersionRange(
                 1,
@@ -442,6 +461,24 @@ public final class CloneMachine implements Machine, ShortReads, UnescapedErrors 
     @Override
     public @Nullable ReplicationInfo replication() {
         return exports.replicationInfo();
+    }
+
+    @Override
+    public Map<String, Long> memoryByKind() {
+        return Map.of(
+                "keys", database.estimatedBytes(), "scripts", scripts.sourceBytes(), "followers", reclaimableBytes());
+    }
+
+    @Override
+    public boolean freesMemory(Command write) {
+        try {
+            Command inner =
+                    SelectedDatabaseApplier.isWrapper(write) ? SelectedDatabaseApplier.unwrap(commands, write) : write;
+            return TransactionCommands.partsOfLean(inner).stream()
+                    .allMatch(part -> FreeingCommands.includes(commands, part));
+        } catch (CommandException malformed) {
+            return false;
+        }
     }
 
     @Override

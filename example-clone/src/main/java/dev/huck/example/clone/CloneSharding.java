@@ -141,6 +141,9 @@ final class CloneSharding implements Sharding, MemorySharing {
     private Map<String, String> sharedSettings() {
         Map<String, String> settings = new TreeMap<>(database.settings().all());
         settings.remove(ReplicatedSettings.HEAP_SIZE); // The nodes of each shard propose their own.
+        if (database.settings().isRedeliveryChosen()) {
+            settings.put(ReplicatedSettings.REDELIVERY_CHOSEN, "yes");
+        }
         return settings;
     }
 

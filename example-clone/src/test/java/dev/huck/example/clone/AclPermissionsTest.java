@@ -135,7 +135,7 @@ class AclPermissionsTest {
                 awaitLogin(nobody, "nobody", "nothing");
                 Map<String, String> others = refusals(nobody);
                 others.entrySet().removeIf(each -> each.getValue()
-                        .equals("NOPERM this user has no permissions to run the '" + each.getKey() + "' command"));
+                        .equals("NOPERM User nobody has no permissions to run the '" + each.getKey() + "' command"));
                 assertEquals(Map.of(), others, role.getKey());
             }
         }
@@ -244,12 +244,11 @@ class AclPermissionsTest {
             assertTrue(((ErrorReply) wire.call("SET", "b", 1)).message().startsWith("NOPERM"));
             assertTrue(((ErrorReply) wire.call("EXEC")).message().startsWith("EXECABORT"));
             // Neither the internal transaction command nor a client session bypasses the permission check.
-            String refused = "NOPERM this user has no permissions to ";
             assertEquals(
-                    new ErrorReply(refused + "run the 'transaction' command"),
+                    new ErrorReply("NOPERM User some has no permissions to run the 'transaction' command"),
                     wire.call("TRANSACTION", 0, 2, "set", "b", 1));
             assertEquals(
-                    new ErrorReply(refused + "access one of the keys used as arguments"),
+                    new ErrorReply("NOPERM No permissions to access a key"),
                     wire.call("RAFT", "SESSION", "DO", 1, 1, 1, "SET", "b", 1));
             assertEquals("OK", wire.call("MULTI"));
             assertEquals("QUEUED", wire.call("SET", "a", 1));

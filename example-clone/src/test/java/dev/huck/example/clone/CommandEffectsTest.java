@@ -54,6 +54,11 @@ class CommandEffectsTest {
         effects.clear();
         machine.database().effects().begin(new ReplicationEffects.Sink() {
             @Override
+            public Runnable savepoint() {
+                return () -> {};
+            }
+
+            @Override
             public void add(int database, Command command) {
                 effects.add(command);
             }

@@ -73,7 +73,7 @@ class GroupAclTest {
             try (RespTestClient app = logIn(node)) {
                 assertEquals("PONG", ask(app, "PING"));
                 assertEquals("OK", ask(app, "CLIENT SETNAME mine"));
-                assertEquals("NOPERM this user has no permissions to access the 'default' group", ask(app, "GET k"));
+                assertEquals("NOPERM User app has no permissions to access the 'default' group", ask(app, "GET k"));
                 assertDenied(app, "SUBSCRIBE c", "INFO", "FLUSHALL", "RAFT GROUP USE b", "RAFT GROUP USE missing");
                 assertEquals("[a]", ask(app, "RAFT GROUP NAMES"));
                 assertFalse(ask(app, "RAFT GROUP LIST").contains("name, b"));

@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.example.clone.store.Database;
-import dev.huck.example.clone.store.ReplicatedSettings;
 import dev.huck.example.clone.store.ReplicatedSettings.EvictionPolicy;
 import dev.huck.raft.api.Result;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -261,8 +261,9 @@ class MaxmemoryEvictionTest {
         "maxmemory-samples,0"
     })
     void configSetWithOneInvalidValueChangesNoSetting(String name, String value) {
+        Map<String, String> before = machine.settings();
         assertTrue(error(node.send("config-set", "maxmemory-samples", 3, name, value))
                 .contains("'" + name + "'"));
-        assertEquals(ReplicatedSettings.DEFAULT.all(), machine.settings());
+        assertEquals(before, machine.settings());
     }
 }

@@ -210,7 +210,8 @@ class RedisFollowersIT {
         RequiredPrograms.requireRedis88();
         ClusterPortFixture shards = open(new ClusterPortFixture(3));
         int master = shards.port(shards.leader(1), 1);
-        ClusterPortFixture.pipeline(shards.connectToUsualPort(0), "MSET a in-shard-2 b in-shard-0 c in-shard-1");
+        ClusterPortFixture.pipeline(
+                shards.connectToUsualPort(0), "SET a in-shard-2", "SET b in-shard-0", "SET c in-shard-1");
         ReferenceRedisServer redis = follow("redis-server", master);
         assertEquals("[1, 3]", send(master, "SADD {c}set 1", "WAIT 3 60000"));
         assertEquals("[2, in-shard-1]", send(redis.port(), "DBSIZE", "GET c"));

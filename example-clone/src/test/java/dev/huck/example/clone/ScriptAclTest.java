@@ -113,7 +113,7 @@ class ScriptAclTest {
     void userCannotRunAScriptUnderAnotherUsersName() throws IOException {
         assertEquals("OK", owner.call("ACL", "SETUSER", "root", "on", "~*", "&*", "+@all"));
         assertEquals("OK", owner.call("ACL", "SETUSER", "äpp", "+@all"));
-        ErrorReply refused = new ErrorReply("NOPERM this user has no permissions to run the 'script-as' command");
+        ErrorReply refused = new ErrorReply("NOPERM User äpp has no permissions to run the 'script-as' command");
         assertEquals(refused, app.call("SCRIPT-AS", "root", "EVAL", RUN, 0, "SET", "other", 1));
         assertEquals("OK", app.call("MULTI"));
         assertEquals(refused, app.call("SCRIPT-AS", "root", "EVAL", RUN, 0, "SET", "other", 1));

@@ -63,7 +63,7 @@ class ShardPortsTest {
 
     @Test
     void portKeepsItsShardWhenItsNodeStopsLeading() throws Exception {
-        nodes.connectToUsualPort(0).call("MSET", "a", 1, "b", 2, "c", 3);
+        pipeline(nodes.connectToUsualPort(0), "SET a 1", "SET b 2", "SET c 3");
         int old = nodes.leader(1);
         RespTestClient stale = nodes.connect(old, 1);
         long epoch = epoch(stale);
@@ -171,8 +171,8 @@ class ShardPortsTest {
     void scriptUsesItsWholeShardOnlyAtThatShardsPort() throws Exception {
         RespTestClient usual = nodes.connectToUsualPort(0);
         assertEquals(
-                "[OK, OK]",
-                pipeline(usual, "MSET a 1 b 2 f 3", "ACL SETUSER limited on nopass +@all -config -dbsize ~*"));
+                "[OK, OK, OK]",
+                pipeline(usual, "SET a 1", "MSET b 2 f 3", "ACL SETUSER limited on nopass +@all -config -dbsize ~*"));
         String keys = "return(redis.call('keys','*'))";
         String other = "return(redis.call('get','f'))";
         assertEquals("[ERR, ERR]", pipeline(usual, "EVAL " + keys + " 1 b", "EVAL " + other + " 1 b"));

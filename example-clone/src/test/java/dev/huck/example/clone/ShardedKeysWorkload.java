@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 
 /**
  * A simulation workload that checks that the history of each hash tag, which has two keys, is linearizable. So each
- * key's history is linearizable, and transactions and scripts are atomic. {@code MGET} and {@code MSET} span several
- * tags, and count as one operation for each key. A write without a reply may take effect at any later time, or never.
+ * key's history is linearizable, and transactions and scripts are atomic. {@code MGET} spans several
+ * tags, and counts as one operation for each key. A write without a reply may take effect at any later time, or never.
  * After the faults, all keys are read once more.
  */
 final class ShardedKeysWorkload implements StormProgram {
@@ -124,7 +124,7 @@ final class ShardedKeysWorkload implements StormProgram {
             case 3, 4, 5, 6 -> List.of(single(tag, appends.get(key)));
             case 7 -> List.of(single(tag, new Step(random.nextBoolean() ? Verb.SET : Verb.DEL, key, value)));
             case 8, 9 -> List.of(mget(inUse.subList(key, TAGS_IN_USE)));
-            case 10 -> List.of(mset(key, value));
+            case 10 -> List.of(mset(tag, value));
             case 11, 12 -> List.of(script(tag, appends));
             default ->
                 List.of(
@@ -154,16 +154,9 @@ final class ShardedKeysWorkload implements StormProgram {
         return new Call(Command.of("MGET", keys.toArray()), parts);
     }
 
-    private Call mset(int key, String value) {
-        return new Call(
-                Command.of(
-                        "MSET",
-                        inUse.stream()
-                                .flatMap(tag -> Stream.of(tag.key(key), value))
-                                .toArray()),
-                inUse.stream()
-                        .map(tag -> new Part(tag, List.of(new Step(Verb.SET, key, value)), 0))
-                        .toList());
+    private static Call mset(Tag tag, String value) {
+        List<Step> steps = List.of(new Step(Verb.SET, 0, value), new Step(Verb.SET, 1, value));
+        return new Call(Command.of("MSET", tag.key(0), value, tag.key(1), value), List.of(new Part(tag, steps, 0)));
     }
 
     private static Call script(Tag tag, List<Step> appends) {

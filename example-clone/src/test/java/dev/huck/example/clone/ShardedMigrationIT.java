@@ -243,7 +243,9 @@ class ShardedMigrationIT {
             following.assertExits(1, "the source moves slots");
         }
         assertEquals("OK", node.ask("IMPORT", "END"));
-        assertEquals("OK", node.ask("MSET", "a", 1, "b", 2, "c", 3, "d", 4));
+        for (String key : List.of("a", "b", "c", "d")) {
+            assertEquals("OK", node.ask("SET", key, 1));
+        }
     }
 
     @Test

@@ -31,7 +31,10 @@ class ShardedNodeTest {
     Path folder;
 
     private Options.Builder options(String directory) {
-        return Options.builder().directory(folder.resolve(directory)).address("127.0.0.1:0");
+        return Options.builder()
+                .directory(folder.resolve(directory))
+                .address("127.0.0.1:0")
+                .relaxedShards(true);
     }
 
     private static Result ask(Client client, String name, Object... arguments) {

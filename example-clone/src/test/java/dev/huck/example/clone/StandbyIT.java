@@ -44,7 +44,8 @@ class StandbyIT {
 
     private TestCluster start(int shards) throws Exception {
         TestCluster cluster = TestCluster.of(1, CloneMachine::new)
-                .options(options -> options.durability(Durability.MEDIUM).shards(shards))
+                .options(options ->
+                        options.durability(Durability.MEDIUM).shards(shards).relaxedShards(true))
                 .start();
         started.add(cluster);
         Await.until(

@@ -53,6 +53,11 @@ class StreamEffectsIT {
         node.version(CommandVersionGate.REDIS_8_VERSION);
         machine.database().effects().begin(new ReplicationEffects.Sink() {
             @Override
+            public Runnable savepoint() {
+                return () -> {};
+            }
+
+            @Override
             public void add(int database, Command command) {
                 effects.add(command);
             }

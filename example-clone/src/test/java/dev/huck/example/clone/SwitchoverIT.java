@@ -106,7 +106,7 @@ class SwitchoverIT {
             assertEquals("[OK]", ask(old, "RAFT GROUP PLACE shard-1 " + first));
         }
         int target = port(start(1, 0), 0);
-        assertEquals("[OK]", ask(old, "MSET a 1 b 1"));
+        assertEquals("[OK, OK]", ask(old, "SET a 1", "SET b 1"));
         RespTestClient worker = own(connect(other));
         RespTestClient reader = own(connect(old));
         RespTestClient subscriber = own(connect(other));

@@ -16,6 +16,7 @@ import dev.huck.raft.api.ReadHandler;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Responder;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.VersionAware;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
 import java.io.ByteArrayInputStream;
@@ -55,6 +56,7 @@ final class SynchronousTestNode implements TestCommandSender {
     private final List<Supplier<Command>> proposed = new ArrayList<>();
     private @Nullable Supplier<List<Command>> pushBack;
     private @Nullable Command deliveryAck;
+    private @Nullable Command claim;
     private long written;
     private int version = CommandVersionGate.REDIS_7_4_VERSION;
     private boolean hasJustStarted;
@@ -84,6 +86,21 @@ final class SynchronousTestNode implements TestCommandSender {
     /** Sets the command version that all members support. */
     void version(int inUse) {
         version = inUse;
+        machine.capability(VersionAware.class).ifPresent(aware -> aware.setVersionInUse(inUse, ""));
+    }
+
+    /** Sends the write that must precede the last reply. */
+    Result claim() {
+        return connect().ask(Objects.requireNonNull(claim)).result();
+    }
+
+    /** Runs a blocking command as if a write had woken it. */
+    Result wake(Command command) {
+        ByteBuffer entry = ByteBuffer.allocate(command.encodedLength());
+        command.encode(entry);
+        written = Math.max(written + 1, clock);
+        return Objects.requireNonNull(run(new LoggedCommand(log.size() + 1, entry.array(), written, version), false))
+                .result();
     }
 
     /** Simulates a node that has just started and does not know the cluster's command version while routing. */
@@ -412,6 +429,12 @@ final class SynchronousTestNode implements TestCommandSender {
         @Override
         public void ifUndelivered(Supplier<List<Command>> writes) {
             pushBack = writes;
+        }
+
+        @Override
+        public boolean beforeDelivery(Command write) {
+            claim = write;
+            return true;
         }
 
         @Override

@@ -46,7 +46,7 @@ class TooFewClusterPortsIT {
             node.withoutOption("--cluster-port")
                     .withOption("--cluster-port", range)
                     .start();
-            ClusterProcesses.await("the shards", () -> "OK".equals(node.ask("MSET", "a", 1, "b", 2)) ? node : null);
+            ClusterProcesses.await("the shards", () -> node.ask("DEL", "a", "b") instanceof Long ? node : null);
         }
     }
 }

@@ -5,16 +5,19 @@ import static dev.huck.raft.api.Arity.arity;
 import dev.huck.coordination.feature.CommandVersions;
 import dev.huck.coordination.feature.CoordinatorFeature;
 import dev.huck.coordination.lock.LockFeature;
+import dev.huck.coordination.lock.WriteAcl;
 import dev.huck.coordination.tree.NamespaceCommands;
 import dev.huck.coordination.tree.TreeFeature;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.LeaseAware;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.MemoryAccount;
 import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.RecreationAware;
 import dev.huck.raft.api.Snapshot;
@@ -36,7 +39,7 @@ import java.util.UUID;
 import java.util.function.UnaryOperator;
 
 /** The state machine of the coordination service. It only combines the features: the tree and the locks. */
-public final class Coordinator implements Machine, LeaseAware, RecreationAware, UnescapedErrors {
+public final class Coordinator implements Machine, LeaseAware, RecreationAware, UnescapedErrors, MemoryAccount {
     /** The format version of the whole snapshot. Each feature's section has a format version of its own. */
     private static final int FORMAT = 1;
 
@@ -227,6 +230,24 @@ public final class Coordinator implements Machine, LeaseAware, RecreationAware, 
         throw new IOException(
                 "the snapshot has a section '" + name
                         + "', which this version of the coordinator does not know: install the one that wrote it, or a newer one");
+    }
+
+    @Override
+    public Map<String, Long> memoryByKind() {
+        Map<String, Long> bytes = new LinkedHashMap<>();
+        features.forEach(feature -> bytes.putAll(feature.memoryByKind()));
+        return bytes;
+    }
+
+    @Override
+    public boolean freesMemory(Command write) {
+        CommandSpec spec = commands.spec(WriteAcl.unwrap(write));
+        return spec != null && spec.flags().contains("frees_memory");
+    }
+
+    @Override
+    public Optional<Command> trimHistory(long bytes) {
+        return Optional.of(tree.trimHistory(bytes));
     }
 
     @Override

@@ -74,9 +74,15 @@ final class CommandCategories {
         return names;
     }
 
-    /** Whether a command is read-only. False for commands that the nodes don't know. */
+    /** Whether a command is read-only, and so can be repeated. False for commands that the nodes don't know. */
     boolean isRead(Command command) {
-        return contains(BUILT_IN_READ_COMMANDS, command) || contains(reads, command);
+        return contains(BUILT_IN_READ_COMMANDS, command) || (contains(reads, command) && !readsFromNow(command));
+    }
+
+    /** A repeated {@code XREAD … $} would miss the entries between the attempts. */
+    private static boolean readsFromNow(Command command) {
+        return command.name().equals("xread")
+                && IntStream.range(0, command.count()).anyMatch(i -> command.is(i, "$"));
     }
 
     /** Whether a command is known to wait for data, if it finds none. */

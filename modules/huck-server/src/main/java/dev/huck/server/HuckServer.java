@@ -46,8 +46,12 @@ public final class HuckServer {
             "jars");
 
     /** These settings are newer than custom options, so a program may already have an option of the same name. */
-    private static final Set<Setting> NEWER_SETTINGS =
-            Set.of(Setting.STANDALONE, Setting.SHARDS, Setting.CLUSTER_PORT, Setting.CLUSTER_ANNOUNCE_PORT);
+    private static final Set<Setting> NEWER_SETTINGS = Set.of(
+            Setting.STANDALONE,
+            Setting.SHARDS,
+            Setting.RELAXED_SHARDS,
+            Setting.CLUSTER_PORT,
+            Setting.CLUSTER_ANNOUNCE_PORT);
 
     final String name;
     final Supplier<? extends Machine> machine;

@@ -183,6 +183,7 @@ final class ServerSettings {
         }
         if (server.settings().contains(Setting.SHARDS)) {
             ifSet(Setting.SHARDS, value -> options.shards(value.asInt(0, Integer.MAX_VALUE)));
+            ifSet(Setting.RELAXED_SHARDS, value -> options.relaxedShards(value.asBoolean()));
         }
         if (server.settings().contains(Setting.CLUSTER_PORT)) {
             ifSet(Setting.CLUSTER_PORT, value -> {

@@ -60,6 +60,7 @@ enum Setting {
     FORWARD("", "the same as --redirect forward; --forward=false is the same as --redirect try"),
     STANDALONE("", "look like a single Redis master to clients, on every node; refuse CLUSTER and SENTINEL"),
     SHARDS("number", "divide the keys of a new cluster among this many shards, for good; for programs that support it"),
+    RELAXED_SHARDS("", "split MSET among shards, and run a pipeline's commands for different shards out of order"),
     CLUSTER_PORT("port", "for Redis Cluster clients: a range such as 8100-8111 with a port for each shard"),
     CLUSTER_ANNOUNCE_PORT("port", "the port at which clients reach the first cluster port, behind NAT"),
     LEADER_PATIENCE("time", "how long commands wait for a leader before they are refused (default: 3s)"),

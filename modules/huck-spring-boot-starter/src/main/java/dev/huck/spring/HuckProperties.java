@@ -47,6 +47,7 @@ final class HuckProperties {
             "refusesHiddenCommands",
             "standalone",
             "shards",
+            "relaxedShards",
             "clusterPort",
             "clusterAnnouncePort");
 

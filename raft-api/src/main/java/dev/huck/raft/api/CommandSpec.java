@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@code denyoom}, {@code may_grow}: a write that is refused while the heap is nearly full.
+ *   <li>{@code frees_memory}: a write that is accepted however full the heap is, as are those with the flag {@code admin}. Any other
+ *       write is refused somewhat later than those with {@code denyoom}.
  *   <li>{@code audit}: the client's node logs who sent the command, with its arguments and its outcome. This applies to
  *       the commands of the default group's kind of state machine.
  *   <li>{@code may_replicate}: {@code CLIENT PAUSE WRITE} delays the command, even if it is not a {@code write}.

@@ -69,6 +69,15 @@ public interface NodeDirectory extends AutoCloseable {
     }
 
     /**
+     * Returns a view of scheduled backups with only the newest full backup of each group, and the log after it.
+     *
+     * @return this directory itself if it has no scheduled backups; the view need not be closed
+     */
+    default NodeDirectory newest() {
+        return this;
+    }
+
+    /**
      * Reads log entries in order.
      *
      * @param from first index; entries that the log no longer has are skipped

@@ -22,6 +22,10 @@ public record NodeProblem(Kind kind, String node, String description) {
         LARGE_PACKETS,
         /** The node's disk is so full that writes are refused. */
         DISK_FULL,
+        /** The node's heap is so full that writes are refused. */
+        HEAP_FULL,
+        /** The node's heap will soon be full. */
+        HEAP_LOW,
         /** The node's disk is slow to sync the log of some group. */
         SLOW_DISK,
         /** The node fails to take snapshots of some group. */

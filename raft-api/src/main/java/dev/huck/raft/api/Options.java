@@ -696,6 +696,11 @@ public final class Options {
         return values.shards;
     }
 
+    /** @return see {@link Builder#relaxedShards}; default false */
+    public boolean relaxedShards() {
+        return values.relaxedShards;
+    }
+
     /** @return the first port that speaks Redis Cluster; 0 for none */
     public int clusterPort() {
         return values.clusterPort;
@@ -797,6 +802,7 @@ public final class Options {
         private Map<String, Supplier<? extends Machine>> kinds = Map.of();
         private Map<String, List<Function<String, LeaderTask>>> leaderTasks = Map.of();
         private int shards;
+        private boolean relaxedShards;
         private int clusterPort;
         private int lastClusterPort;
         private int clusterAnnouncePort;
@@ -880,6 +886,7 @@ public final class Options {
             this.kinds = other.kinds;
             this.leaderTasks = other.leaderTasks;
             this.shards = other.shards;
+            this.relaxedShards = other.relaxedShards;
             this.clusterPort = other.clusterPort;
             this.lastClusterPort = other.lastClusterPort;
             this.clusterAnnouncePort = other.clusterAnnouncePort;
@@ -894,6 +901,18 @@ public final class Options {
          */
         public Builder shards(int value) {
             this.shards = value;
+            return this;
+        }
+
+        /**
+         * Lets this node split a write such as {@code MSET} among shards, and run a client's commands for different shards at the
+         * same time. That is faster, but other clients may see half of such a write, or a later command's effect first.
+         *
+         * @param value false by default
+         * @return this
+         */
+        public Builder relaxedShards(boolean value) {
+            this.relaxedShards = value;
             return this;
         }
 

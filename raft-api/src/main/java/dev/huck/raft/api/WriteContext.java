@@ -148,6 +148,39 @@ public interface WriteContext extends ReadContext {
     }
 
     /**
+     * Holds back the reply of a command that {@linkplain #hasWaited has waited}, until the client's node has claimed it with the
+     * given write. A node claims a reply only while its client is connected. So a state machine can offer an element again if no claim
+     * arrives in time, and yet never hands it out twice. Call this method before you reply.
+     *
+     * @param write a write command of the state machine, which runs with all permissions, and may run twice. It replies 1 to release
+     *     the reply; otherwise the client gets {@code UNKNOWN}
+     * @return the same on every node: false if the reply is not held back, because the command has not waited or could not block
+     */
+    default boolean beforeDelivery(Command write) {
+        return false;
+    }
+
+    /**
+     * Returns a task that discards the {@linkplain #signal signals} and {@linkplain #publish(byte[], byte[]) messages} from now on, for
+     * a command that undoes its changes. {@linkplain #emit Events} stay.
+     *
+     * @return a task that can be run until this command ends
+     */
+    default Runnable savepoint() {
+        return () -> {};
+    }
+
+    /**
+     * The memory that this command's reply takes so far on its way to the client: its strings, and 64 bytes for each element. A node
+     * loses a reply that exceeds its memory budget, so a command that removes data can refuse to reply that much.
+     *
+     * @return the same on every node
+     */
+    default long replyBytes() {
+        return 0;
+    }
+
+    /**
      * Reruns the commands that are {@linkplain #await blocked} on a topic, directly after this command. They run in the
      * order in which they blocked, until one of them blocks again.
      *

@@ -249,6 +249,7 @@ final class RedconTransport implements Transport, PeerPasswords.Carrier {
     @Override
     public void start(Gateway engine) {
         clients.firstId(engine.firstClientId());
+        clients.watchFiles();
         handlers = new ConnectionHandlerFactory(
                 engine,
                 handshakeSettings(""),

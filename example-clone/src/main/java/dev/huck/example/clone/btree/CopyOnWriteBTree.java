@@ -1,6 +1,8 @@
 package dev.huck.example.clone.btree;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +36,15 @@ public final class CopyOnWriteBTree implements ReadableBTree {
     /** Longer values are written immediately, because buffering them would use much memory and gain little. */
     private static final int MAX_BUFFERED_VALUE_BYTES = 1 << 16;
 
+    /** {@link #drain} copies about this many bytes at a time. */
+    private static final int DRAINED_BYTES = 16 << 10;
+
     private final OverwriteListener overwritten;
+    private final UndoLog undoLog;
+
+    /** Null until the tree changes while the undo log records. */
+    private @Nullable BTreeJournal journal;
+
     private BTreeNode root = new BTreeLeafNode(0, BTreeNodeKeys.NONE, new PackedByteStrings(), 0);
     private long size;
     /** The total length of all keys and values. */
@@ -139,12 +149,24 @@ public final class CopyOnWriteBTree implements ReadableBTree {
         void marked(byte[] key, byte[] value);
     }
 
-    /** Creates a tree whose owner uses no marked values. */
-    public CopyOnWriteBTree() {
-        this((key, value) -> {});
+    /** Receives the entries that {@link #drain} has removed. */
+    @FunctionalInterface
+    interface EntryConsumer {
+        void accept(byte[] key, byte[] value, boolean marked);
     }
 
-    public CopyOnWriteBTree(OverwriteListener overwritten) {
+    /** Creates a tree whose changes are never undone, and whose owner uses no marked values. */
+    public CopyOnWriteBTree() {
+        this(new UndoLog());
+    }
+
+    /** Creates a tree whose owner uses no marked values. */
+    public CopyOnWriteBTree(UndoLog undoLog) {
+        this(undoLog, (key, value) -> {});
+    }
+
+    public CopyOnWriteBTree(UndoLog undoLog, OverwriteListener overwritten) {
+        this.undoLog = undoLog;
         this.overwritten = overwritten;
     }
 
@@ -200,6 +222,15 @@ public final class CopyOnWriteBTree implements ReadableBTree {
         return Arrays.equals(key, found.keys[next])
                 ? valueAt((BTreeLeafNode) found.leaves[next], found.indexes[next])
                 : search(key);
+    }
+
+    boolean contains(byte[] key) {
+        flushWrites();
+        BTreeNode node = root;
+        while (node instanceof BTreeBranchNode branch) {
+            node = branch.child(key);
+        }
+        return node.keys.find(key) >= 0;
     }
 
     /** Returns the value of a key, and records the {@link #path} to the key. */
@@ -277,9 +308,44 @@ public final class CopyOnWriteBTree implements ReadableBTree {
      * value.
      */
     public void putMarked(byte[] key, byte[] value) {
+        put(key, value, true);
+    }
+
+    void put(byte[] key, byte[] value, boolean mark) {
         flushWrites();
         beginChange();
-        insert(key, value, true);
+        insert(key, value, mark);
+    }
+
+    /** Says that the tree has no key from this one on, so that the undo log need not record such keys one by one. */
+    public void onNewKeysFrom(byte[] key) {
+        if (undoLog.isRecording()) {
+            journal().onNewKeysFrom(key);
+        }
+    }
+
+    /** Whether the undo log has to record a change of this key. */
+    public boolean isRecorded(byte[] key) {
+        return undoLog.isRecording() && (journal == null || !journal.isNew(key));
+    }
+
+    private BTreeJournal journal() {
+        if (journal == null) {
+            journal = new BTreeJournal(this);
+            undoLog.add(journal);
+        }
+        return journal;
+    }
+
+    void endJournal() {
+        journal = null;
+    }
+
+    /** @param at the result of {@link BTreeNodeKeys#find} in the key's leaf */
+    private void beforeWrite(byte[] key, BTreeLeafNode leaf, int at) {
+        if (isRecorded(key)) {
+            journal().add(key, at < 0 ? null : leaf.values.get(at), at >= 0 && leaf.isMarked(at));
+        }
     }
 
     /** Executes the buffered writes. */
@@ -367,6 +433,7 @@ public final class CopyOnWriteBTree implements ReadableBTree {
             // An earlier write of this batch may have split this leaf or added a key to it.
             boolean isUnchanged = leaf.keys == keys[i] && leaf.size() == counts[i];
             if (indexes[i] >= 0 && isUnchanged && !captures.isCaptured(leaf.epoch)) {
+                beforeWrite(bufferedKeys[i], leaf, indexes[i]);
                 countValue(leaf.values.length(indexes[i]), bufferedValues[i].length);
                 leaf.set(indexes[i], bufferedKeys[i], bufferedValues[i], overwritten);
             } else {
@@ -420,6 +487,7 @@ public final class CopyOnWriteBTree implements ReadableBTree {
         }
         BTreeLeafNode leaf = (BTreeLeafNode) node;
         int at = leaf.keys.find(key);
+        beforeWrite(key, leaf, at);
         countValue(at < 0 ? 0 : leaf.values.length(at), value.length);
         if (at < 0) {
             bytes += key.length;
@@ -455,6 +523,9 @@ public final class CopyOnWriteBTree implements ReadableBTree {
         if (value == null) {
             return null;
         }
+        if (isRecorded(key)) {
+            journal().add(key, value, marked);
+        }
         beginChange();
         root = writable(root);
         removeAlongPath(root, 0);
@@ -472,6 +543,42 @@ public final class CopyOnWriteBTree implements ReadableBTree {
      * as a whole.
      */
     void remove(byte[] from, byte[] to) {
+        if (isRecorded(from)) {
+            drain(from, to, (key, value, mark) -> journal().add(key, value, mark));
+        } else {
+            removeRange(from, to);
+        }
+    }
+
+    /**
+     * Removes the keys from {@code from} (inclusive) to {@code to} (exclusive) a few at a time, and passes them on. The undo log does not record this.
+     *
+     * @param to null for all further keys
+     */
+    void drain(byte[] from, byte @Nullable [] to, EntryConsumer consumer) {
+        while (true) {
+            List<Runnable> handOvers = new ArrayList<>();
+            byte[][] last = new byte[1][];
+            long[] copied = {0};
+            visit(from, (key, mark, all, offset, length) -> {
+                if (to != null && Arrays.compareUnsigned(key, to) >= 0) {
+                    return false;
+                }
+                byte[] value = Arrays.copyOfRange(all, offset, offset + length);
+                handOvers.add(() -> consumer.accept(key, value, mark));
+                last[0] = key;
+                copied[0] += (long) ENTRY_OVERHEAD_BYTES + key.length + length;
+                return copied[0] < DRAINED_BYTES;
+            });
+            if (handOvers.isEmpty()) {
+                return;
+            }
+            removeRange(from, Arrays.copyOf(last[0], last[0].length + 1));
+            handOvers.forEach(Runnable::run);
+        }
+    }
+
+    private void removeRange(byte[] from, byte[] to) {
         flushWrites();
         beginChange();
         root = writable(root);
@@ -520,8 +627,11 @@ public final class CopyOnWriteBTree implements ReadableBTree {
         return removed;
     }
 
-    /** Removes all entries, in constant time. */
+    /** Removes all entries, in constant time unless the undo log records. */
     public void clear() {
+        if (undoLog.isRecording()) {
+            drain(new byte[0], null, (key, value, mark) -> journal().add(key, value, mark));
+        }
         flushWrites();
         prefetched = null;
         root = new BTreeLeafNode(captures.epoch(), BTreeNodeKeys.NONE, new PackedByteStrings(), 0);

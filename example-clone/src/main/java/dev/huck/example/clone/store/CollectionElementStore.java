@@ -4,6 +4,7 @@ import dev.huck.example.clone.btree.BTreeBulkLoader;
 import dev.huck.example.clone.btree.BTreePrefixView;
 import dev.huck.example.clone.btree.CopyOnWriteBTree;
 import dev.huck.example.clone.btree.ReadableBTree;
+import dev.huck.example.clone.btree.UndoLog;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -15,16 +16,19 @@ import java.util.Arrays;
  * <p>Collection numbers are local to a node and may change with a restart.
  */
 public final class CollectionElementStore {
-    private final CopyOnWriteBTree tree = new CopyOnWriteBTree();
+    private final CopyOnWriteBTree tree;
+    private final UndoLog undoLog;
     private final CommandHeapGuard memoryGuard;
     private long collections;
 
     /** Creates a temporary store that belongs to no database and has no memory limit. */
     public CollectionElementStore() {
-        this(CommandHeapGuard.UNLIMITED);
+        this(CommandHeapGuard.UNLIMITED, new UndoLog());
     }
 
-    CollectionElementStore(CommandHeapGuard memoryGuard) {
+    CollectionElementStore(CommandHeapGuard memoryGuard, UndoLog undoLog) {
+        this.tree = new CopyOnWriteBTree(undoLog);
+        this.undoLog = undoLog;
         this.memoryGuard = memoryGuard;
     }
 
@@ -35,7 +39,17 @@ public final class CollectionElementStore {
 
     /** Allocates and returns the number of a new collection. */
     public long create() {
-        return ++collections;
+        tree.onNewKeysFrom(prefix(++collections));
+        return collections;
+    }
+
+    /** Removes a collection to which no key refers any longer. Its memory stays in use while that may be undone. */
+    void drop(long collection) {
+        if (tree.isRecorded(prefix(collection))) {
+            undoLog.onCommit(collection(collection)::clear);
+        } else {
+            collection(collection).clear();
+        }
     }
 
     /**
@@ -110,10 +124,6 @@ public final class CollectionElementStore {
 
     long wastedBytes(long heapBytes) {
         return tree.wastedBytes(heapBytes);
-    }
-
-    void clear() {
-        tree.clear();
     }
 
     /** Returns the lower seven bytes of the collection number. The highest byte is always 0. */

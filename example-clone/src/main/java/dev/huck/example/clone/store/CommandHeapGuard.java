@@ -36,7 +36,10 @@ public final class CommandHeapGuard {
     private static final int HEAP_PER_SOURCE_BYTE = 64;
 
     private static final long MIN_SOURCE_LIMIT_BYTES = 1 << 20;
-    private static final long MAX_POPPED_BYTES = 200 << 20;
+    private static final long MAX_REPLY_BYTES = 200 << 20;
+
+    /** A smaller undo log is not checked. */
+    private static final long MIN_CHECKED_UNDO_BYTES = 1 << 20;
     /** With this excess, the data stays below the two thirds of the heap at which the engine refuses writes. */
     private static final int EXCESS_DIVISOR = 4;
 
@@ -176,7 +179,7 @@ public final class CommandHeapGuard {
     public void checkSource(WriteContext context, byte[] source) {
         long limit = maxSourceBytes(context);
         if (source.length > limit) {
-            throw new CommandException("OOM the script is too long to compile: the limit is " + (limit >> 10)
+            throw new LimitException("OOM the script is too long to compile: the limit is " + (limit >> 10)
                     + " KB. Pass its data as arguments, or start all nodes with a larger heap (-Xmx)");
         }
     }
@@ -237,16 +240,47 @@ public final class CommandHeapGuard {
         }
         long bytes = elements.stream().mapToLong(length::applyAsInt).sum()
                 + (long) REPLY_PART_OVERHEAD_BYTES * parts * elements.size();
-        long limit = Math.min(heap() / 10, MAX_POPPED_BYTES);
+        long limit = maxReplyBytes();
         if (bytes >= MIN_CHECKED_BYTES && bytes > limit) {
-            throw new CommandException("OOM too many elements for one reply: the limit is " + (limit >> 20)
+            throw new LimitException("OOM too many elements for one reply: the limit is " + (limit >> 20)
                     + " MB, counting " + REPLY_PART_OVERHEAD_BYTES * parts + " more bytes for each. Pop fewer at once");
         }
     }
 
-    private CommandException outOfMemory(long needed) {
+    private long maxReplyBytes() {
+        return Math.min(heap() / 10, MAX_REPLY_BYTES);
+    }
+
+    /** Like {@link #checkPop}, for the {@linkplain WriteContext#replyBytes reply} of a write that can be undone. */
+    void checkReply(long bytes) {
+        if (heap() != 0 && bytes > maxReplyBytes()) {
+            throw new LimitException(
+                    "OOM the reply is too long: for a write, the limit is " + (maxReplyBytes() >> 20)
+                            + " MB, counting 64 more bytes for each element. Ask for less at once, or read and delete in separate commands");
+        }
+    }
+
+    /**
+     * Checks that the heap holds the data together with what a transaction or script has overwritten. Deleting does not change that sum.
+     *
+     * @param initialBytes the size of the data at the start of the transaction or script
+     */
+    void checkUndoLog(long initialBytes, long currentBytes, long undoBytes) {
+        long limit = undoBytes < MIN_CHECKED_UNDO_BYTES ? Long.MAX_VALUE : limit();
+        if (limit != Long.MAX_VALUE
+                && currentBytes + undoBytes > Math.max(initialBytes, limit + limit / EXCESS_DIVISOR) + limit / 8) {
+            shortages++;
+            lastShortageBytes = undoBytes;
+            throw new LimitException(
+                    "OOM this script or transaction changes too much at once: the heap has no room for the "
+                            + (undoBytes >> 20)
+                            + " MB that could undo it. Split it, or start all nodes with a larger heap (-Xmx)");
+        }
+    }
+
+    private LimitException outOfMemory(long needed) {
         if (needed > roomBesideWaste() && needed <= dataLimit() - dataBytes()) {
-            return new CommandException(
+            return new LimitException(
                     "OOM this command needs too much memory: the data has many long values, which take up to"
                             + " twice their length. Work on fewer elements, delete something, or start all nodes with a larger heap (-Xmx)");
         }
@@ -255,7 +289,7 @@ public final class CommandHeapGuard {
         }
         long free = Math.max(0, dataLimit() - dataBytes());
         if (needed > free) {
-            return new CommandException(
+            return new LimitException(
                     "OOM this command needs too much memory: the data of all shards and groups of a node"
                             + " may fill half of the heap, of which " + (free >> 20)
                             + " MB are free. Work on fewer elements, delete"
@@ -263,13 +297,13 @@ public final class CommandHeapGuard {
         }
         shortages++;
         lastShortageBytes = needed;
-        return new CommandException(
+        return new LimitException(
                 "OOM this command needs more than its shard's or group's part of half of the heap. The"
                         + " nodes now enlarge that part: try again in a second, or work on fewer elements");
     }
 
-    private CommandException exceedsHeap() {
-        return new CommandException("OOM this command needs too much memory: together with the data ("
+    private LimitException exceedsHeap() {
+        return new LimitException("OOM this command needs too much memory: together with the data ("
                 + (dataBytes() >> 20) + " MB), the limit is half of the heap, " + (heap() >> 21)
                 + " MB. Work on fewer elements, delete something, or start all nodes with a larger heap (-Xmx)");
     }

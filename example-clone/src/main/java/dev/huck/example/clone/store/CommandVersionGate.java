@@ -155,7 +155,7 @@ public final class CommandVersionGate {
 
     /** Returns those of the commands whose names the command version of a log entry has. */
     public static List<Command> knownCommands(WriteContext context, List<Command> commands) {
-        return isBeforeRedis8(context)
+        return context.version() < HUCK_2_VERSION
                 ? commands.stream().filter(each -> !lacksCommand(context, each)).toList()
                 : commands;
     }
@@ -204,7 +204,7 @@ public final class CommandVersionGate {
     /** Dispatches a command from a table, both when the command is routed and when it is applied. */
     public void dispatch(CommandTable commands, Applier applier, Command command) {
         int applied = appliedVersion;
-        boolean mayBeNew = applied < REDIS_7_4_VERSION || (applied < REDIS_8_VERSION && lacksSyntax(applied, command));
+        boolean mayBeNew = applied < REDIS_7_4_VERSION || (applied < HUCK_2_VERSION && lacksSyntax(applied, command));
         CommandSpec spec = mayBeNew ? specOfNewWrite(commands, command) : null;
         if (spec == null) {
             commands.dispatch(applier, command);

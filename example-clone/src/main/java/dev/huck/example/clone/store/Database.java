@@ -1,6 +1,7 @@
 package dev.huck.example.clone.store;
 
 import dev.huck.example.clone.btree.CopyOnWriteBTree;
+import dev.huck.example.clone.btree.UndoLog;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
@@ -48,6 +49,8 @@ public final class Database {
 
     private boolean isInHidden;
 
+    private final UndoLog undoLog = new UndoLog();
+    private final Savepoint savepoint = new Savepoint(this, undoLog);
     private final WatchedKeyVersions watchVersions = new WatchedKeyVersions();
     private final KeyAccessTracker accessTracker = new KeyAccessTracker();
     private final KeyspaceNotifier notifications = new KeyspaceNotifier(this);
@@ -96,7 +99,7 @@ public final class Database {
     public DatabaseContents open(int number) {
         DatabaseContents contents = all[number];
         if (contents == null) {
-            contents = new DatabaseContents(memoryGuard);
+            contents = new DatabaseContents(memoryGuard, undoLog);
             all[number] = contents;
         }
         return contents;
@@ -170,6 +173,9 @@ public final class Database {
         crossSlotCheck.onNestedCommand(spec, command);
         try {
             CommandVersionGate.run(table, context, command, reply);
+        } catch (LimitException e) {
+            savepoint.onLimit(String.valueOf(e.getMessage()));
+            throw e;
         } finally {
             isInNestedRead = false;
         }
@@ -251,7 +257,7 @@ public final class Database {
             current.discard(key);
             if (value.hasCollection()) {
                 // The elements of the new value may not have belonged to the key yet.
-                current.elements.collection(value.collection()).clear();
+                current.elements.drop(value.collection());
             }
         } else {
             current.put(key, value);
@@ -437,6 +443,21 @@ public final class Database {
         return effects;
     }
 
+    public Savepoint savepoint() {
+        return savepoint;
+    }
+
+    void rollBack() {
+        estimatedBytes(); // The undo log must know the buffered writes.
+        undoLog.rollBack();
+        Arrays.stream(all).filter(Objects::nonNull).forEach(DatabaseContents::onRolledBack);
+        select(selected);
+    }
+
+    WatchedKeyVersions watchVersions() {
+        return watchVersions;
+    }
+
     public TtlCorrector ttlCorrector() {
         return ttlCorrector;
     }
@@ -483,13 +504,27 @@ public final class Database {
         }
     }
 
-    /** Whether a key has changed or expired after the given time. False positives are possible. */
-    public boolean isChangedAfter(long nanos, ReadContext context, int database, byte[] key) {
-        long deadline = open(database).deadline(key);
-        boolean isExpired = ExpiryIndex.isExpired(context, deadline);
-        return watchVersions.isChangedAfter(nanos, database, key)
-                || (isExpired && ExpiryIndex.expiryNanos(context, deadline) > nanos)
-                || hasFieldExpiredAfter(nanos, context, open(database), key);
+    /** Whether one of the keys has changed or expired since its {@code WATCH}. */
+    public boolean isAnyChanged(WriteContext context, List<WatchedKey> watched) {
+        List<WatchedKey> suspects = new ArrayList<>();
+        for (WatchedKey each : watched) {
+            crossSlotCheck.onWatchedKey(each.key());
+            if (hasExpiredAfter(each.since(), context, open(each.database()), each.key())) {
+                return true;
+            } else if (watchVersions.isBucketChanged(each)) {
+                if (!watchVersions.listsChangesAfter(each.since())) {
+                    return true;
+                }
+                suspects.add(each);
+            }
+        }
+        return watchVersions.isAnyListed(suspects);
+    }
+
+    private static boolean hasExpiredAfter(long nanos, ReadContext context, DatabaseContents contents, byte[] key) {
+        long deadline = contents.deadline(key);
+        return (ExpiryIndex.isExpired(context, deadline) && ExpiryIndex.expiryNanos(context, deadline) > nanos)
+                || hasFieldExpiredAfter(nanos, context, contents, key);
     }
 
     private static boolean hasFieldExpiredAfter(
@@ -535,7 +570,9 @@ public final class Database {
         DatabaseContents contents = all[database];
         if (contents != null) {
             recordChangeOfAllKeys(context, contents, database);
-            contents.clear();
+            undoLog.onRollBack(() -> all[database] = contents, contents.estimatedBytes());
+            all[database] = new DatabaseContents(memoryGuard, undoLog);
+            select(selected);
         }
         ReadyKeys.signalDatabaseReplaced(context, database);
     }
@@ -552,6 +589,12 @@ public final class Database {
         all[first] = other;
         all[second] = one;
         select(selected);
+        undoLog.onRollBack(
+                () -> {
+                    all[first] = one;
+                    all[second] = other;
+                },
+                0);
     }
 
     /** Whether there are hidden databases, which count as data, but which only {@link #useHidden} gives access to. */
@@ -596,7 +639,7 @@ public final class Database {
         contents.keys.visit(new byte[0], (key, marked, bytes, offset, length) -> {
             long deadline = marked ? StoredValue.deadline(bytes, offset) : ExpiryIndex.NONE;
             if (ExpiryIndex.isExpired(context, deadline)) {
-                watchVersions.recordExpiry(ExpiryIndex.expiryNanos(context, deadline), database, key);
+                watchVersions.recordExpiry(context, ExpiryIndex.expiryNanos(context, deadline), database, key);
             } else {
                 recordChange(context, database, key);
             }
@@ -651,7 +694,7 @@ public final class Database {
     }
 
     private void recordFieldExpiry(WriteContext context, byte[] key, HashValue hash) {
-        watchVersions.recordExpiry(ExpiryIndex.expiryNanos(context, hash.lastPassedDeadline()), selected, key);
+        watchVersions.recordExpiry(context, ExpiryIndex.expiryNanos(context, hash.lastPassedDeadline()), selected, key);
         keyReporter.expired(key);
     }
 
@@ -661,7 +704,7 @@ public final class Database {
         if (!ExpiryIndex.isExpired(context, deadline)) {
             return false;
         }
-        watchVersions.recordExpiry(ExpiryIndex.expiryNanos(context, deadline), selected, key);
+        watchVersions.recordExpiry(context, ExpiryIndex.expiryNanos(context, deadline), selected, key);
         keyReporter.expired(key);
         signalStreamRemoval(context, key);
         current.discard(key);
@@ -761,6 +804,14 @@ public final class Database {
     }
 
     public void configure(WriteContext context, ReplicatedSettings next) {
+        ReplicatedSettings before = settings;
+        long trackedSince = accessTracker.since();
+        undoLog.onRollBack(
+                () -> {
+                    setSettings(before);
+                    accessTracker.since(trackedSince);
+                },
+                0);
         if (next.policy().tracksAccess != settings.policy().tracksAccess) {
             accessTracker.since(ExpiryIndex.now(context));
             Stream.of(all, hidden)
@@ -774,6 +825,7 @@ public final class Database {
 
     private void setSettings(ReplicatedSettings next) {
         settings = next;
+        watchVersions.setMemory(next.heapSize() / Math.max(1, next.shard().count()));
         isHeapFull = next.grants().isHeapFull();
         dataLimit = next.maxMemory() == 0 && isHeapFull ? Long.MAX_VALUE : next.grantedMaxMemory();
     }
@@ -809,6 +861,7 @@ public final class Database {
     public record CapturedDatabases(
             SortedMap<Integer, DatabaseContents.CapturedContents> databases,
             long[] watchVersions,
+            RecentKeyChanges recentChanges,
             ReplicatedSettings settings,
             long trackedSince,
             MovableDeadlines movableDeadlines) {
@@ -832,7 +885,12 @@ public final class Database {
             }
         }
         return new CapturedDatabases(
-                databases, watchVersions.capture(), settings, accessTracker.since(), ttlCorrector.capture());
+                databases,
+                watchVersions.capture(),
+                watchVersions.captureList(),
+                settings,
+                accessTracker.since(),
+                ttlCorrector.capture());
     }
 
     /** Restores the state that a snapshot contains in addition to the keys. */

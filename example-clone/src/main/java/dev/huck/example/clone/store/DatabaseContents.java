@@ -1,6 +1,7 @@
 package dev.huck.example.clone.store;
 
 import dev.huck.example.clone.btree.CopyOnWriteBTree;
+import dev.huck.example.clone.btree.UndoLog;
 import java.util.Arrays;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
@@ -12,24 +13,29 @@ import org.jspecify.annotations.Nullable;
 public final class DatabaseContents {
     private static final int HASH_BITS = 16;
 
-    public final CopyOnWriteBTree keys = new CopyOnWriteBTree(this::release);
-    public final ExpiryIndex deadlines = new ExpiryIndex();
+    public final CopyOnWriteBTree keys;
+    public final ExpiryIndex deadlines;
 
     /** The hashes that have a field with a TTL, ordered by the earliest deadline of their fields. */
-    final ExpiryIndex fieldDeadlines = new ExpiryIndex();
+    final ExpiryIndex fieldDeadlines;
 
-    private final ExpiryIndex streamDeadlines = new ExpiryIndex();
+    private final ExpiryIndex streamDeadlines;
 
     final CollectionElementStore elements;
-    public final KeyAccessStats accessStats = new KeyAccessStats();
+    public final KeyAccessStats accessStats;
     /**
      * A filter with the hashes of all keys that have held a stream. Without the filter, every {@code SET} would need an
      * extra lookup.
      */
     private final BitSet streams = new BitSet();
 
-    DatabaseContents(CommandHeapGuard memoryGuard) {
-        elements = new CollectionElementStore(memoryGuard);
+    DatabaseContents(CommandHeapGuard memoryGuard, UndoLog undoLog) {
+        keys = new CopyOnWriteBTree(undoLog, this::release);
+        deadlines = new ExpiryIndex(undoLog);
+        fieldDeadlines = new ExpiryIndex(undoLog);
+        streamDeadlines = new ExpiryIndex(undoLog);
+        elements = new CollectionElementStore(memoryGuard, undoLog);
+        accessStats = new KeyAccessStats(undoLog);
     }
 
     /** Returns the value of a key, even if the key has expired, or null if there is no value. */
@@ -130,18 +136,14 @@ public final class DatabaseContents {
     private void dropElements(StoredValue old, @Nullable StoredValue next) {
         long collection = old.collection();
         if (collection != StoredValue.NO_COLLECTION && (next == null || next.collection() != collection)) {
-            elements.collection(collection).clear();
+            elements.drop(collection);
         }
     }
 
-    void clear() {
-        keys.clear();
-        deadlines.clear();
-        fieldDeadlines.clear();
-        streamDeadlines.clear();
-        elements.clear();
-        accessStats.clear();
-        streams.clear();
+    void onRolledBack() {
+        deadlines.onRolledBack();
+        fieldDeadlines.onRolledBack();
+        streamDeadlines.onRolledBack();
     }
 
     /** Returns the number of keys that have a TTL. */

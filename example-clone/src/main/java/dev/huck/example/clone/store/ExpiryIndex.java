@@ -1,6 +1,7 @@
 package dev.huck.example.clone.store;
 
 import dev.huck.example.clone.btree.CopyOnWriteBTree;
+import dev.huck.example.clone.btree.UndoLog;
 import dev.huck.raft.api.ReadContext;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -21,11 +22,15 @@ public final class ExpiryIndex {
     private static final byte[] NOTHING = {};
 
     /** Each tree key is a deadline followed by a database key. The tree values are empty. */
-    private final CopyOnWriteBTree order = new CopyOnWriteBTree();
+    private final CopyOnWriteBTree order;
     /** The earliest deadline, valid only while {@code isEarliestKnown} is true. */
     private long earliest = Long.MAX_VALUE;
 
     private boolean isEarliestKnown = true;
+
+    ExpiryIndex(UndoLog undoLog) {
+        order = new CopyOnWriteBTree(undoLog);
+    }
 
     /** Returns the current time in milliseconds. Deadlines are times of day, as in Redis, so they follow corrected clocks. */
     public static long now(ReadContext context) {
@@ -88,10 +93,8 @@ public final class ExpiryIndex {
         }
     }
 
-    void clear() {
-        order.clear();
-        earliest = Long.MAX_VALUE;
-        isEarliestKnown = true;
+    void onRolledBack() {
+        isEarliestKnown = false;
     }
 
     /** Returns the time of day at which the next key expires, in nanoseconds. */

@@ -2,6 +2,7 @@ package dev.huck.example.clone.store;
 
 import dev.huck.example.clone.btree.BTreeBulkLoader;
 import dev.huck.example.clone.btree.CopyOnWriteBTree;
+import dev.huck.example.clone.btree.UndoLog;
 import java.nio.ByteBuffer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ public final class KeyAccessStats {
 
     private static final int MAX_FREQUENCY = 255;
 
-    private final CopyOnWriteBTree records = new CopyOnWriteBTree();
+    private final CopyOnWriteBTree records;
 
     /**
      * The access statistics of one key.
@@ -52,6 +53,10 @@ public final class KeyAccessStats {
             }
             return new AccessRecord(now, next);
         }
+    }
+
+    KeyAccessStats(UndoLog undoLog) {
+        records = new CopyOnWriteBTree(undoLog);
     }
 
     @Nullable

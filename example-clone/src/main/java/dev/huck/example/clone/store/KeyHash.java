@@ -26,6 +26,20 @@ public final class KeyHash {
         return mix(hash) >>> (Long.SIZE - bits);
     }
 
+    /** Returns a hash of a key and its database. Unlike with {@link #of}, keys that differ in their last bytes do not collide. */
+    static long fingerprint(int database, byte[] key) {
+        long hash = mix((long) database << Integer.SIZE | key.length);
+        int at = 0;
+        for (; at + Long.BYTES <= key.length; at += Long.BYTES) {
+            hash = mix(mix(hash) ^ (long) LONG.get(key, at));
+        }
+        long rest = 0;
+        for (; at < key.length; at++) {
+            rest = rest << Byte.SIZE | Byte.toUnsignedInt(key[at]);
+        }
+        return mix(hash) ^ rest;
+    }
+
     private static long mix(long hash) {
         return (hash ^ (hash >>> 32)) * 0x9e3779b97f4a7c15L;
     }

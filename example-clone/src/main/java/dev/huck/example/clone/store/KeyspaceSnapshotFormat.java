@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Version 3 has the same layout, but hashes may have fields with a TTL ({@link HashValue}).
  *
- * <p>Version 4 ends with the {@link MovableDeadlines}.
+ * <p>Version 4 ends with the {@link MovableDeadlines} and the {@link RecentKeyChanges}.
  *
  * <p>A snapshot is written in the lowest version that can hold its data, so that earlier releases can read it.
  */
@@ -50,12 +50,13 @@ public final class KeyspaceSnapshotFormat {
     public static void write(Database.CapturedDatabases image, DataOutput out) throws IOException {
         // As soon as the cluster uses command version 2, every key change is recorded, so an empty table means version
         // 1 data.
-        boolean hasMovable = !image.movableDeadlines().isEmpty();
-        boolean isPlain = !hasMovable
+        boolean isNewest =
+                !image.movableDeadlines().isEmpty() || image.recentChanges().isInUse();
+        boolean isPlain = !isNewest
                 && image.watchVersions().length == 0
                 && image.settings().equals(ReplicatedSettings.DEFAULT)
                 && image.trackedSince() == 0;
-        int version = hasMovable ? VERSION : image.hasFieldDeadlines() ? FIELD_DEADLINES_VERSION : TYPES_VERSION;
+        int version = isNewest ? VERSION : image.hasFieldDeadlines() ? FIELD_DEADLINES_VERSION : TYPES_VERSION;
         out.writeInt(isPlain ? FIRST_VERSION : version);
         if (isPlain) {
             DatabaseContents.CapturedContents only =
@@ -72,8 +73,9 @@ public final class KeyspaceSnapshotFormat {
             out.writeUTF(setting.getKey());
             out.writeUTF(setting.getValue());
         }
-        if (hasMovable) {
+        if (isNewest) {
             image.movableDeadlines().write(out);
+            image.recentChanges().write(out);
         }
     }
 
@@ -130,6 +132,7 @@ public final class KeyspaceSnapshotFormat {
         long trackedSince = in.readLong();
         database.restore(changes, readSettings(in), trackedSince);
         database.ttlCorrector().restore(version < VERSION ? new MovableDeadlines() : MovableDeadlines.read(in));
+        database.watchVersions().restoreList(version < VERSION ? new RecentKeyChanges() : RecentKeyChanges.read(in));
     }
 
     /** Reads what {@link #writeDatabases} has written into empty databases. */

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * @param streamBlock the maximum number of entries in one of the {@code StreamTrimBlocks}; 0 for no limit
  * @param heapSize the heap size of a node in bytes, for {@link CommandHeapGuard}; 0 if unknown
  * @param redeliverAfter the milliseconds after which popped elements are pushed back unless the client's node has
- *     confirmed the reply; 0 for never
+ *     confirmed the reply; see {@link #redeliverAfter(int)}
  * @param scriptMaxSteps the steps after which a script is stopped even if it has written
  * @param scriptMaxMemory the bytes of memory above which a script is stopped even if it has written; 0 to follow the
  *     heap size
@@ -30,6 +30,7 @@ import java.util.stream.Collectors;
  *     following ones
  * @param grants the parts of their memory that the nodes allow this group
  * @param scriptFlushes counts {@code SCRIPT FLUSH}, so that a shard learns when to forget the scripts of {@code EVAL}
+ * @param isRedeliveryChosen whether {@code redeliver-after} was set under {@link CommandVersionGate#HUCK_2_VERSION}
  */
 public record ReplicatedSettings(
         String events,
@@ -43,7 +44,8 @@ public record ReplicatedSettings(
         long scriptMaxMemory,
         Shard shard,
         MemoryGrants grants,
-        long scriptFlushes) {
+        long scriptFlushes,
+        boolean isRedeliveryChosen) {
     public static final String EVENTS = "notify-keyspace-events";
     public static final String MAX_MEMORY = "maxmemory";
     public static final String POLICY = "maxmemory-policy";
@@ -56,12 +58,13 @@ public record ReplicatedSettings(
     public static final String SHARD = "shard";
     public static final String GRANTS = "memory-grants";
     public static final String SCRIPT_FLUSHES = "script-flushes";
+    public static final String REDELIVERY_CHOSEN = "redelivery-chosen";
 
     /** Why a cluster can't both evict keys and take a copy. */
     public static final String EVICTS_COPY = "a cluster that evicts keys would lose some of those that import or follow"
             + " copies: keep its maxmemory at 0 until it accepts writes";
 
-    private static final Set<String> HIDDEN = Set.of(SHARD, GRANTS, SCRIPT_FLUSHES);
+    private static final Set<String> HIDDEN = Set.of(SHARD, GRANTS, SCRIPT_FLUSHES, REDELIVERY_CHOSEN);
     /** The settings that need {@link CommandVersionGate#REDIS_7_4_VERSION}. */
     static final Set<String> SINCE_REDIS_7_4 = Set.of(SCRIPT_MAX_STEPS, SCRIPT_MAX_MEMORY);
 
@@ -78,7 +81,8 @@ public record ReplicatedSettings(
             0,
             Shard.NONE,
             MemoryGrants.NONE,
-            0);
+            0,
+            false);
 
     private static final long MIN_SCRIPT_STEPS = 1_000_000;
     private static final int MAX_SAMPLES = 64;
@@ -144,6 +148,9 @@ public record ReplicatedSettings(
         if (scriptFlushes != 0) {
             stored.put(SCRIPT_FLUSHES, Long.toString(scriptFlushes));
         }
+        if (isRedeliveryChosen) {
+            stored.put(REDELIVERY_CHOSEN, "yes");
+        }
         return stored;
     }
 
@@ -151,6 +158,12 @@ public record ReplicatedSettings(
     public void addTo(StateChecksum checksum) {
         StateChecksum.Part part = checksum.part("settings");
         stored().forEach((name, value) -> part.add(name + "=" + value));
+    }
+
+    /** Returns {@code redeliver-after} under a command version; 0 for never. Snapshots hold the default of 1.0.0 as if it had been set. */
+    public long redeliverAfter(int version) {
+        boolean isDefault = !isRedeliveryChosen && redeliverAfter == DEFAULT.redeliverAfter;
+        return isDefault && version >= CommandVersionGate.HUCK_2_VERSION ? 0 : redeliverAfter;
     }
 
     /** Whether keys are evicted when the data grows. */
@@ -201,7 +214,8 @@ public record ReplicatedSettings(
                 name.equals(SCRIPT_MAX_MEMORY) ? size(name, value) : scriptMaxMemory,
                 name.equals(SHARD) ? Shard.parse(value) : shard,
                 name.equals(GRANTS) ? MemoryGrants.parse(value) : grants,
-                name.equals(SCRIPT_FLUSHES) ? size(name, value) : scriptFlushes);
+                name.equals(SCRIPT_FLUSHES) ? size(name, value) : scriptFlushes,
+                name.equals(REDELIVERY_CHOSEN) || isRedeliveryChosen);
     }
 
     private static long scriptSteps(String value) {

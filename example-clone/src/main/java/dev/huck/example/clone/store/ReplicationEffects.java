@@ -28,6 +28,9 @@ public final class ReplicationEffects {
 
         /** See {@link ReplicationEffects#skip}. */
         void skip(int database, Command withEmptyValue, long valueBytes);
+
+        /** Returns a task that takes back the effects from now on. It can be run until the write ends. */
+        Runnable savepoint();
     }
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -57,6 +60,11 @@ public final class ReplicationEffects {
     public void end() {
         sink = null;
         endCommand();
+    }
+
+    /** See {@link Sink#savepoint}. */
+    Runnable savepoint() {
+        return sink == null ? () -> {} : sink.savepoint();
     }
 
     /** Adds a command for the selected database, if a recording is in progress. */

@@ -52,7 +52,8 @@ final class SyntaxVersions {
 
     /** Whether a command version does not know the command's name. */
     static boolean lacksName(int version, Command command) {
-        return (version < REDIS_8_VERSION && REDIS_8_COMMANDS.contains(command.name()))
+        return (version < CommandVersionGate.HUCK_2_VERSION && command.name().equals("pop-claimed"))
+                || (version < REDIS_8_VERSION && REDIS_8_COMMANDS.contains(command.name()))
                 || (version < REDIS_7_4_VERSION && REDIS_7_4_COMMANDS.contains(command.name()));
     }
 

@@ -307,7 +307,8 @@ class CopyOnWriteBTreeTest {
     void markBitsStayWithTheirValues(long seed) {
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
         Map<String, String> overwritten = new TreeMap<>();
-        CopyOnWriteBTree tree = new CopyOnWriteBTree((key, value) -> overwritten.put(text(key), text(value)));
+        CopyOnWriteBTree tree =
+                new CopyOnWriteBTree(new UndoLog(), (key, value) -> overwritten.put(text(key), text(value)));
         Map<String, String> marked = new TreeMap<>();
         Map<String, String> expected = new TreeMap<>();
         int keys = 1 << random.nextInt(2, 13);

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.ResponseBytes;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -15,6 +16,7 @@ import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** One bucket. The client is created by the first request, so a node's start does not wait for it. */
 final class S3Store implements BackupStore {
@@ -56,6 +58,26 @@ final class S3Store implements BackupStore {
         // Consoles mark a folder by an object without a name.
         items.removeIf(item -> item.name().isEmpty());
         return items;
+    }
+
+    @Override
+    public void list(String folder, String after, Predicate<Item> visitor) throws IOException {
+        String prefix = folder.isEmpty() ? "" : folder + "/";
+        try {
+            for (S3Object object : client().listObjectsV2Paginator(list -> list.bucket(bucket)
+                            .prefix(prefix)
+                            .delimiter("/")
+                            .startAfter(after.isEmpty() ? null : prefix + after))
+                    .contents()) {
+                String name = object.key().substring(prefix.length());
+                if (name.compareTo(after) > 0
+                        && !visitor.test(new Item(name, false, object.size(), object.lastModified()))) {
+                    return;
+                }
+            }
+        } catch (RuntimeException e) {
+            throw failed("listed", folder, e);
+        }
     }
 
     @Override

@@ -18,7 +18,7 @@ public final class CommandVersions {
     /** The version that grants no locks for a while after a restore, and adds format 3 of the locks' snapshot. */
     public static final int GRANT_HOLD = 4;
 
-    /** The version in which a deletion needs the right to each key that it deletes, and only its owner may use a session. */
+    /** The version in which a deletion needs the right to each key that it deletes, and only its owner may use a session. It also adds quotas and {@code TRIM-HISTORY}. */
     public static final int STRICT_RIGHTS = 5;
 
     /** The versions that this build supports. */

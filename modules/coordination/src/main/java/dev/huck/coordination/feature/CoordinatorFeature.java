@@ -96,6 +96,13 @@ public interface CoordinatorFeature {
     default void tick(WriteContext context) throws IOException {}
 
     /**
+     * Estimates the memory of the feature's state; see {@link dev.huck.raft.api.MemoryAccount#memoryByKind}.
+     *
+     * @return the bytes by their kind
+     */
+    Map<String, Long> memoryByKind();
+
+    /**
      * Returns the feature's fields for the section {@code coordination} of {@code INFO}.
      *
      * @return the values by field name, in display order

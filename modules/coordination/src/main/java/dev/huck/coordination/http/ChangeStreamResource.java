@@ -1,5 +1,8 @@
 package dev.huck.coordination.http;
 
+import dev.huck.coordination.watch.ServedNamespaces;
+import dev.huck.coordination.watch.TreeChangeBroadcaster;
+import dev.huck.coordination.watch.TreeChangesReply;
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Consistency;
@@ -52,22 +55,29 @@ final class ChangeStreamResource {
 
     private CompletionStage<Response> after(Request request, boolean withChildren, long last) {
         String key = KeysHttpResource.path(request);
-        return namespaces.changes(request).find(last, key, withChildren).thenApply(window -> {
-            if (window == null) {
-                return unavailable(request);
-            }
-            // A change number that this cluster has not reached comes from another cluster, or from before a restore.
-            if (window.isGone() || last > window.newest()) {
-                return gone(request, last);
-            }
-            return open(request, withChildren, last);
-        });
+        return namespaces
+                .changes(NamespacedResource.namespace(request))
+                .find(last, key, withChildren)
+                .thenApply(window -> {
+                    if (window == null) {
+                        return unavailable(request);
+                    }
+                    // A change number that this cluster has not reached comes from another cluster, or from before a
+                    // restore.
+                    if (window.isGone() || last > window.newest()) {
+                        return gone(request, last);
+                    }
+                    return open(request, withChildren, last);
+                });
     }
 
     private Response open(Request request, boolean withChildren, long position) {
         request.closeUnlessPermitted(TreeChangeBroadcaster.newest(KeysHttpResource.path(request), withChildren));
-        TreeChangeSubscriber reader = new TreeChangeSubscriber(
-                namespaces.changes(request), KeysHttpResource.path(request), withChildren, position);
+        ChangeStream reader = new ChangeStream(
+                namespaces.changes(NamespacedResource.namespace(request)),
+                KeysHttpResource.path(request),
+                withChildren,
+                position);
         return Response.events(reader).with(NodeStatusHeaders.headers(request.node()));
     }
 
@@ -77,13 +87,13 @@ final class ChangeStreamResource {
      */
     private static Response gone(Request request, long last) {
         if (request.header("last-event-id").isPresent()) {
-            return Response.events(new FinalEventSource(stream -> TreeChangeSubscriber.sendGone(stream, last)))
+            return Response.events(new FinalEventSource(stream -> ChangeStream.sendGone(stream, last)))
                     .with(NodeStatusHeaders.headers(request.node()));
         }
         return Response.of(
                         410,
                         "application/json",
-                        JsonCodec.text(Map.of("after", last, "do", TreeChangeSubscriber.RESYNC_ADVICE)))
+                        JsonCodec.text(Map.of("after", last, "do", ChangeStream.RESYNC_ADVICE)))
                 .with(NodeStatusHeaders.headers(request.node()));
     }
 
@@ -93,8 +103,8 @@ final class ChangeStreamResource {
      */
     private static Response unavailable(Request request) {
         return request.header("last-event-id").isPresent()
-                ? Response.events(new FinalEventSource(
-                        stream -> TreeChangeSubscriber.sendUnavailable(stream, UNAVAILABLE_MESSAGE)))
+                ? Response.events(
+                        new FinalEventSource(stream -> ChangeStream.sendUnavailable(stream, UNAVAILABLE_MESSAGE)))
                 : Response.text(503, UNAVAILABLE_MESSAGE).with("retry-after", "1");
     }
 

@@ -1,5 +1,6 @@
 package dev.huck.coordination.http;
 
+import dev.huck.coordination.watch.ServedNamespaces;
 import dev.huck.raft.api.Node;
 import dev.huck.service.http.DataBrowserResource;
 import dev.huck.service.http.Resource;
@@ -21,7 +22,6 @@ public final class HttpResources implements ResourceProvider {
 
     @Override
     public Map<String, Resource> open(Node node) {
-        HttpTaskScheduler scheduler = new HttpTaskScheduler(node);
         Response description = description();
         Resource openApi = request -> CompletableFuture.completedFuture(description);
         Map<String, Resource> all = new HashMap<>(Map.of(
@@ -32,10 +32,10 @@ public final class HttpResources implements ResourceProvider {
                 "/api/swagger.json", openApi,
                 "/keys/*", new RaftKvKeysResource(),
                 "/cluster/join/", new ClusterJoinHttpResource()));
-        ServedNamespaces namespaces = new ServedNamespaces(node, scheduler);
+        ServedNamespaces namespaces = ServedNamespaces.of(node);
         Map<String, Resource> inEachNamespace = Map.of(
                 "/keys/*", new KeysHttpResource(new ChangeStreamResource(namespaces)),
-                "/locks/*", new LocksHttpResource(scheduler, namespaces),
+                "/locks/*", new LocksHttpResource(namespaces.scheduler(), namespaces),
                 "/sessions/*", new SessionsHttpResource());
         inEachNamespace.forEach((path, resource) -> {
             all.put("/api" + path, resource);

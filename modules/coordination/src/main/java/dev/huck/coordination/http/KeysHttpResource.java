@@ -1,5 +1,8 @@
 package dev.huck.coordination.http;
 
+import dev.huck.coordination.watch.ReplyFields;
+import dev.huck.coordination.watch.TreeChangeBroadcaster;
+import dev.huck.coordination.watch.TreeChangesReply;
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;

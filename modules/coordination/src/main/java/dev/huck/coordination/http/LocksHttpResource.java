@@ -1,5 +1,7 @@
 package dev.huck.coordination.http;
 
+import dev.huck.coordination.watch.ServedNamespaces;
+import dev.huck.coordination.watch.TaskScheduler;
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
@@ -23,7 +25,7 @@ final class LocksHttpResource implements Resource {
     private final ServedNamespaces namespaces;
     private final Set<LockEventStream> open = ConcurrentHashMap.newKeySet();
 
-    LocksHttpResource(HttpTaskScheduler scheduler, ServedNamespaces namespaces) {
+    LocksHttpResource(TaskScheduler scheduler, ServedNamespaces namespaces) {
         this.namespaces = namespaces;
         scheduler.every(1, () -> open.forEach(LockEventStream::tick));
     }
@@ -59,7 +61,13 @@ final class LocksHttpResource implements Resource {
 
     private Response begin(Request request, String session, Answer answer, long asked) {
         LockEventStream stream = new LockEventStream(
-                namespaces.client(request), request.client(), System::nanoTime, request.below(), session, asked, open);
+                namespaces.client(NamespacedResource.namespace(request)),
+                request.client(),
+                System::nanoTime,
+                request.below(),
+                session,
+                asked,
+                open);
         if (answer.result() instanceof Result.Error && !LockEventStream.isRetryable(answer)) {
             stream.closed();
             return CommandErrorHttpMapper.of(answer);

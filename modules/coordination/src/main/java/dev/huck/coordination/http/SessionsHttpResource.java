@@ -1,5 +1,6 @@
 package dev.huck.coordination.http;
 
+import dev.huck.coordination.watch.ReplyFields;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
 import dev.huck.service.http.Request;

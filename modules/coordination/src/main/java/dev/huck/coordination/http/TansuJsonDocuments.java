@@ -1,5 +1,6 @@
 package dev.huck.coordination.http;
 
+import dev.huck.coordination.watch.ReplyFields;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;

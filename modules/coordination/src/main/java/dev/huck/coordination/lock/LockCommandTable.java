@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 
 /** Declares the commands for sessions, locks, elections, semaphores and barriers, with their help texts. */
 final class LockCommandTable {
+    private static final String FREES_MEMORY = "frees_memory";
     private static final String[] OPTIONS = {
         "[SESSION id]", "[AS name]", "[REQUEST number]", "[TTL seconds]", "[LABEL text]", "[WAIT seconds|QUEUE]"
     };
@@ -51,9 +52,11 @@ final class LockCommandTable {
         UnaryOperator<CommandSpec> ofSession = spec -> spec.check(command -> SessionIdArgument.of(command, 1));
         table.write("session|renew", arity(2), withExpiry(sessions::renew), spec -> ofSession
                 .apply(spec)
+                .flags(FREES_MEMORY)
                 .help("Restarts a session's time to live, and returns it.", "id"));
         table.write("session|close", arity(2), withExpiry(sessions::close), spec -> ofSession
                 .apply(spec)
+                .flags(FREES_MEMORY)
                 .help("Ends a session, releases its locks, and deletes its keys.", "id"));
         table.read("session|get", arity(2), (context, command, reply) -> sessions.get(command, reply), spec -> ofSession
                 .apply(spec)
@@ -105,6 +108,7 @@ final class LockCommandTable {
                 .help("Creates a semaphore, or changes its size.", "path", "permits")
                 .check(LockClaimCommands::checkSize));
         table.write("semaphore|delete", arity(2), withExpiry(claims::delete), spec -> withPathKey(spec)
+                .flags(FREES_MEMORY)
                 .help("Deletes a semaphore that is not in use.", "path"));
         acquire(
                 table,
@@ -177,6 +181,7 @@ final class LockCommandTable {
     private void release(CommandTable.Builder table, SynchronizationPrimitiveKind kind, String name, String summary) {
         WriteHandler handler = (context, command, reply) -> claims.release(kind, command, reply);
         table.write(name, arity(3, 5), withExpiry(handler), spec -> withPathKey(spec)
+                .flags(FREES_MEMORY)
                 .help(summary, "path", "token", "[REQUEST number]")
                 .check(LockClaimCommands::checkRelease));
     }
@@ -187,6 +192,7 @@ final class LockCommandTable {
                 arity(3, 5),
                 withExpiryUnlessBlocking(handler, command -> LockClaimCommands.timeoutNanos(command) > 0),
                 spec -> withPathKey(spec)
+                        .flags(FREES_MEMORY)
                         .help(summary, "path", "token", "[WAIT seconds]")
                         .check(LockClaimCommands::checkWait));
     }
@@ -194,6 +200,7 @@ final class LockCommandTable {
     private void declareCommonCommands(CommandTable.Builder table, String name, SynchronizationPrimitiveKind... kinds) {
         WriteHandler renew = (context, command, reply) -> claims.renew(command, reply, kinds);
         table.write(name + "|renew", arity(3), withExpiry(renew), spec -> withPathKey(spec)
+                .flags(FREES_MEMORY)
                 .help("Renews the session that holds a token, and returns its time to live.", "path", "token")
                 .check(LockClaimCommands::checkToken));
         read(

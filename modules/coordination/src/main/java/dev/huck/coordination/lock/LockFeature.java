@@ -31,6 +31,9 @@ public final class LockFeature implements CoordinatorFeature {
 
     final LockWakeupTopics topics = new LockWakeupTopics();
     final LockState locks;
+    /** The usual memory of a session, a lock or a claim. */
+    private static final int BYTES_PER_RECORD = 512;
+
     private final ImplicitLockSessionAssigner implicitSessions;
     private final SessionPermissions permissions;
 
@@ -153,6 +156,13 @@ public final class LockFeature implements CoordinatorFeature {
      */
     public void requireOpenSession(UUID id) {
         locks.requireExplicit(id);
+    }
+
+    @Override
+    public Map<String, Long> memoryByKind() {
+        return Map.of(
+                "sessions", (long) BYTES_PER_RECORD * locks.sessions.all().size(),
+                "locks", (long) BYTES_PER_RECORD * (locks.primitives.size() + locks.claimCount()));
     }
 
     @Override

@@ -45,6 +45,11 @@ public final class WriteAcl {
         this.keys = keys;
     }
 
+    /** Returns the command that the write of a user with limited rights carries; any other command as it is. */
+    public static Command unwrap(Command command) {
+        return command.name().equals(AS_USER) && command.count() > 1 ? command.carried(1) : command;
+    }
+
     /** Declares the internal commands. */
     public void declare(CommandTable.Builder table) {
         table.write(AS_USER, atLeast(2), this::run, WriteAcl::describe);

@@ -1,166 +1,98 @@
 package dev.huck.coordination.tree;
 
 import dev.huck.coordination.feature.LeaderLossMonitor;
-import dev.huck.coordination.feature.Namespace;
-import dev.huck.coordination.tree.state.TreeStore;
+import dev.huck.coordination.watch.ReplyFields;
+import dev.huck.coordination.watch.ServedNamespaces;
+import dev.huck.coordination.watch.TreeChangeBroadcaster;
+import dev.huck.coordination.watch.TreeChangeSubscriber;
 import dev.huck.raft.api.Caller;
-import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Consistency;
-import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
 import java.nio.ByteBuffer;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Serves one {@code FOLLOW} command: sends changes to the client as they happen. The handler has no queue, only a
- * position in the tree's change history. So a slow client costs no memory, and gets an error if it has missed changes.
- */
-final class FollowChangesHandler implements ByteHandler, MessageListener {
-    private static final Executor AFTER_PROGRESS_INTERVAL =
-            CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS, Runnable::run);
-
+/** Serves one {@code FOLLOW} command: finds where its client starts, and subscribes it to the namespace's {@link TreeChangeBroadcaster}. */
+final class FollowChangesHandler implements ByteHandler {
     private final TreeChangeFilter filter;
     private final ByteConnection connection;
-    private final Namespace namespace;
-    private final Client client;
+    private final TreeChangeBroadcaster changes;
     private final FollowChangesReplyEncoder encoder;
-    private final Runnable stopListening;
-    private Runnable cancelLeaderLossCallback = () -> {};
-    /** All matching changes up to this number have been sent to the client. */
-    private long position;
+    private volatile Runnable cancelLeaderLossCallback = () -> {};
+    private volatile @Nullable Subscriber subscriber;
+    private volatile boolean isClosed;
 
-    /** Initially true, because a notification may arrive before the start position is known. */
-    private boolean isReading = true;
-
-    private boolean hasNewChanges;
-    private boolean isReportingProgress;
-    private boolean isClosed;
-
-    private FollowChangesHandler(Caller caller, TreeChangeFilter filter, ByteConnection connection) {
-        this.filter = filter;
-        this.connection = connection;
-        this.namespace = new Namespace(connection.node(), caller.group());
-        this.client = namespace.client();
-        this.encoder = new FollowChangesReplyEncoder(caller.protocol());
-        this.stopListening = namespace.listen(TreeStore.CHANNEL, this);
+    /** @param isOnce whether the event is the command's only reply */
+    private record EventEncoder(FollowChangesReplyEncoder encoder, boolean isOnce)
+            implements TreeChangeSubscriber.Encoder {
+        @Override
+        public ByteBuffer encode(ReplyFields event, long last) {
+            Result selected = FollowChangesReplyEncoder.withField(event.source(), "last", new Result.Int(last));
+            return isOnce ? encoder.reply(selected) : encoder.pushed("change", selected);
+        }
     }
 
-    static ByteHandler of(
-            Caller caller, Command command, ByteConnection connection, LeaderLossMonitor leaderLossMonitor) {
-        FollowChangesHandler handler = new FollowChangesHandler(caller, TreeChangeFilter.ofFollow(command), connection);
-        handler.begin(leaderLossMonitor);
-        return handler;
+    private FollowChangesHandler(
+            Caller caller, TreeChangeFilter filter, ByteConnection connection, TreeChangeBroadcaster changes) {
+        this.filter = filter;
+        this.connection = connection;
+        this.changes = changes;
+        this.encoder = new FollowChangesReplyEncoder(caller.protocol());
     }
 
     /** Reads the newest change number with a linearizable read, because this node may lag behind the cluster. */
-    private synchronized void begin(LeaderLossMonitor leaderLossMonitor) {
-        cancelLeaderLossCallback = leaderLossMonitor.add(namespace, this::onLeaderLoss);
-        client.send(Consistency.HIGH, Command.of("key", "get", "/")).thenAccept(this::begin);
+    static ByteHandler of(Caller caller, Command command, ByteConnection connection) {
+        ServedNamespaces namespaces = ServedNamespaces.of(connection.node());
+        FollowChangesHandler handler = new FollowChangesHandler(
+                caller, TreeChangeFilter.ofFollow(command), connection, namespaces.changes(caller.group()));
+        handler.cancelLeaderLossCallback =
+                handler.changes.onLeaderLoss(() -> handler.fail("CLUSTERDOWN " + LeaderLossMonitor.ADVICE));
+        namespaces
+                .client(caller.group())
+                .send(Consistency.HIGH, Command.of("key", "get", "/"))
+                .thenAccept(handler::begin);
+        return handler;
     }
 
-    private synchronized void onLeaderLoss() {
-        if (!isClosed) {
-            end(new Result.Error("CLUSTERDOWN " + LeaderLossMonitor.ADVICE));
-        }
-    }
-
-    private synchronized void begin(Result root) {
-        if (isClosed) {
+    private void begin(Result root) {
+        if (root instanceof Result.Error error) {
+            fail(error.message());
             return;
         }
-        if (root.isError()) {
-            end(root);
-            return;
-        }
-        long newest = FollowChangesReplyEncoder.field(root, "index").asLong();
-        position = filter.after() == TreeChangeFilter.NOW ? newest : filter.after();
+        long newest = ReplyFields.of(root).number("index");
+        long position = filter.after() == TreeChangeFilter.NOW ? newest : filter.after();
         if (position > newest) {
-            end(new Result.Error("GONE there are only " + newest + " changes so far, so change " + position
-                    + " was in another cluster, or before a backup was restored: read the nodes again"));
+            fail("GONE there are only " + newest + " changes so far, so change " + position
+                    + " was in another cluster, or before a backup was restored: read the nodes again");
             return;
         }
-        read();
+        Subscriber created = new Subscriber(position);
+        subscriber = created;
+        changes.add(created);
     }
 
-    /**
-     * Also called after a snapshot is installed. The missed changes are read from the history, or the client learns
-     * that they are gone.
-     */
-    @Override
-    public void missed() {
-        received(new byte[0]);
+    private void fail(String error) {
+        send(encoder.reply(new Result.Error(error)), true);
     }
 
-    @Override
-    public synchronized void received(byte[] newest) {
-        hasNewChanges = true;
-        proceed();
-    }
-
-    @Override
-    public synchronized void writable() {
-        proceed();
-    }
-
-    private void proceed() {
-        if (hasNewChanges && !isReading && !isClosed && connection.isWritable()) {
-            read();
-        }
-    }
-
-    private void read() {
-        isReading = true;
-        hasNewChanges = false;
-        client.send(namespace.consistencyAfterNotification(), filter.changesAfter(position))
-                .thenAccept(this::sendChanges);
-    }
-
-    private synchronized void sendChanges(Result changes) {
-        if (isClosed) {
-            return;
-        }
-        if (changes.isError()) {
-            end(changes);
-            return;
-        }
-        isReading = false;
-        if (filter.wantsProgress() && !isReportingProgress) {
-            isReportingProgress = true;
-            reportProgress();
-        }
-        for (Result event : ((Result.Array) FollowChangesReplyEncoder.field(changes, "events")).elements()) {
-            if (filter.isOnce()) {
-                end(event);
-                return;
+    private synchronized void send(ByteBuffer bytes, boolean isLast) {
+        if (!isClosed) {
+            connection.write(bytes);
+            if (isLast) {
+                connection.close();
+                closed();
             }
-            connection.write(encoder.pushed("change", event));
         }
-        position = FollowChangesReplyEncoder.field(changes, "until").asLong();
-        hasNewChanges |=
-                position < FollowChangesReplyEncoder.field(changes, "newest").asLong();
-        proceed();
     }
 
-    /** Sends the position now and at intervals, but adds nothing to the buffer of a client that does not read. */
-    private synchronized void reportProgress() {
-        if (isClosed) {
-            return;
+    @Override
+    public void writable() {
+        Subscriber current = subscriber;
+        if (current != null) {
+            changes.writable(current);
         }
-        if (connection.isWritable()) {
-            connection.write(encoder.pushed("position", new Result.Int(position)));
-        }
-        AFTER_PROGRESS_INTERVAL.execute(this::reportProgress);
-    }
-
-    private void end(Result last) {
-        connection.write(encoder.reply(last));
-        connection.close();
-        closed();
     }
 
     /** Ignores input, as the client can only close the connection. */
@@ -173,12 +105,60 @@ final class FollowChangesHandler implements ByteHandler, MessageListener {
     }
 
     @Override
-    public synchronized void closed() {
-        if (!isClosed) {
-            isClosed = true;
-            stopListening.run();
-            cancelLeaderLossCallback.run();
-            client.close();
+    public void closed() {
+        isClosed = true;
+        cancelLeaderLossCallback.run();
+        Subscriber current = subscriber;
+        if (current != null) {
+            changes.remove(current);
+        }
+    }
+
+    private final class Subscriber extends TreeChangeSubscriber {
+        private boolean hasRead;
+
+        Subscriber(long position) {
+            super(
+                    filter.key(),
+                    filter.isSubtree(),
+                    position,
+                    new EventEncoder(FollowChangesHandler.this.encoder, filter.isOnce()));
+        }
+
+        @Override
+        protected boolean isClosed() {
+            return isClosed;
+        }
+
+        @Override
+        protected boolean isWritable() {
+            return !isClosed && connection.isWritable();
+        }
+
+        @Override
+        protected void write(ByteBuffer event) {
+            send(event.duplicate(), filter.isOnce());
+        }
+
+        @Override
+        protected void onRead() {
+            if (!hasRead) {
+                hasRead = true;
+                heartbeat(0);
+            }
+        }
+
+        @Override
+        protected void heartbeat(int count) {
+            if (filter.wantsProgress()) {
+                send(FollowChangesHandler.this.encoder.pushed("position", new Result.Int(position())), false);
+            }
+        }
+
+        @Override
+        protected void closeAsGone(long after) {
+            fail("GONE the changes after " + after
+                    + " are no longer kept. Read the nodes, then the changes after their index");
         }
     }
 }

@@ -4,6 +4,7 @@ import dev.huck.raft.api.Result;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -13,15 +14,15 @@ import java.util.List;
  */
 record FollowChangesReplyEncoder(int protocol) {
 
-    /** Returns a field of a map reply, which a local client receives as a flat list of names and values. */
-    static Result field(Result map, String name) {
-        List<Result> pairs = ((Result.Array) map).elements();
+    /** Replaces a field of a map reply, which a local client receives as a flat list of names and values. */
+    static Result withField(Result map, String name, Result value) {
+        List<Result> pairs = new ArrayList<>(((Result.Array) map).elements());
         for (int i = 0; i < pairs.size(); i += 2) {
             if (pairs.get(i).asString().equals(name)) {
-                return pairs.get(i + 1);
+                pairs.set(i + 1, value);
             }
         }
-        throw new IllegalArgumentException("there is no " + name);
+        return new Result.Array(pairs);
     }
 
     /** Encodes a push message of the given kind, which RESP3 clients can distinguish from a reply. */

@@ -85,6 +85,15 @@ final class TreeChangeFilter {
         return after;
     }
 
+    /** Returns the path whose changes are selected. */
+    String key() {
+        return path == null ? "/" : path.text();
+    }
+
+    boolean isSubtree() {
+        return isSubtree;
+    }
+
     int limit() {
         return limit;
     }
@@ -100,14 +109,5 @@ final class TreeChangeFilter {
     /** Returns the prefix of the selected paths other than the named one, if there are any. */
     List<String> keyPrefixes() {
         return path == null ? List.of("/") : isSubtree ? List.of(path.prefixOfDescendants()) : List.of();
-    }
-
-    /** Builds the {@code CHANGES} command that applies this filter to the changes after the given one. */
-    Command changesAfter(long change) {
-        return path == null
-                ? Command.of("changes", change)
-                : isSubtree
-                        ? Command.of("changes", change, "path", path, "subtree")
-                        : Command.of("changes", change, "path", path);
     }
 }

@@ -2,7 +2,6 @@ package dev.huck.coordination.tree;
 
 import static dev.huck.raft.api.Arity.arity;
 
-import dev.huck.coordination.feature.LeaderLossMonitor;
 import dev.huck.coordination.tree.state.TreeChangeEvent;
 import dev.huck.coordination.tree.state.TreeChangeHistory;
 import dev.huck.coordination.tree.state.TreeStore;
@@ -27,7 +26,6 @@ final class TreeChangesCommand {
     private static final long MAX_REPLY_BYTES = 1 << 20;
 
     private final TreeStore tree;
-    private final LeaderLossMonitor leaderLossMonitor = new LeaderLossMonitor();
 
     TreeChangesCommand(TreeStore tree) {
         this.tree = tree;
@@ -44,22 +42,16 @@ final class TreeChangesCommand {
                         "[COUNT changes]",
                         "[PATH path]",
                         "[SUBTREE]"));
-        table.takeover(
-                "follow",
-                arity(1, 6),
-                (caller, command, connection) ->
-                        FollowChangesHandler.of(caller, command, connection, leaderLossMonitor),
-                spec -> spec.keys(1, 1, 1)
-                        .keyPrefixes(
-                                command -> TreeChangeFilter.ofFollow(command).keyPrefixes())
-                        .check(TreeChangeFilter::ofFollow)
-                        .help(
-                                "Sends each change of a node as it happens, or only the next one (ONCE).",
-                                "path",
-                                "[SUBTREE]",
-                                "[AFTER change]",
-                                "[ONCE]",
-                                "[PROGRESS]"));
+        table.takeover("follow", arity(1, 6), FollowChangesHandler::of, spec -> spec.keys(1, 1, 1)
+                .keyPrefixes(command -> TreeChangeFilter.ofFollow(command).keyPrefixes())
+                .check(TreeChangeFilter::ofFollow)
+                .help(
+                        "Sends each change of a node as it happens, or only the next one (ONCE).",
+                        "path",
+                        "[SUBTREE]",
+                        "[AFTER change]",
+                        "[ONCE]",
+                        "[PROGRESS]"));
     }
 
     private void run(ReadContext context, Command command, Reply reply) {

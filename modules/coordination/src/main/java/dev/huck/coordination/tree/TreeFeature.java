@@ -11,6 +11,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ComparableState;
+import dev.huck.raft.api.MemoryAccount;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.TimeCorrection;
 import dev.huck.raft.api.WriteContext;
@@ -79,6 +80,7 @@ public final class TreeFeature implements CoordinatorFeature {
         cas.declare(table);
         new TreeChangesCommand(tree).declare(table);
         NamespaceCommands.declare(table);
+        TreeMemoryCommands.declare(table, tree);
     }
 
     /**
@@ -95,6 +97,8 @@ public final class TreeFeature implements CoordinatorFeature {
                 }
                 checkForVersion(caller, part);
             });
+        } else if (TreeMemoryCommands.isWrite(command)) {
+            CommandVersions.require(caller, CommandVersions.STRICT_RIGHTS);
         } else {
             checkForVersion(caller, command);
         }
@@ -151,6 +155,25 @@ public final class TreeFeature implements CoordinatorFeature {
     /** Moves the deadlines of the tree. The leases of locks need no correction, because their clock never jumps. */
     public void timeCorrected(WriteContext context, TimeCorrection correction) {
         tree.moveDeadlines(context, correction);
+    }
+
+    @Override
+    public Map<String, Long> memoryByKind() {
+        return Map.of(
+                "keys",
+                tree.state().bytes(),
+                MemoryAccount.HISTORY,
+                tree.history().bytes());
+    }
+
+    /**
+     * Returns the write that shortens the history.
+     *
+     * @param bytes how much may stay
+     * @return a write that is refused before it is proposed while a member lacks it
+     */
+    public Command trimHistory(long bytes) {
+        return Command.of(TreeMemoryCommands.TRIM_HISTORY, bytes);
     }
 
     @Override

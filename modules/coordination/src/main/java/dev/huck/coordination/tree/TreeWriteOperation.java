@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,12 +42,12 @@ record TreeWriteOperation(
 
     void declare(CommandTable.Builder table, TreeStore tree) {
         int path = syntax.indexOf("path") + words().length;
-        boolean needsNoMemory = name.endsWith("delete") || name.endsWith("refresh");
+        boolean freesMemory = Stream.of("delete", "refresh", "pop", "remove").anyMatch(name::endsWith);
         table.write(
                 name,
                 atLeast(path),
                 (context, command, reply) -> tree.change(context, command, reply, edit),
-                spec -> (needsNoMemory ? spec : spec.flags("denyoom"))
+                spec -> spec.flags(freesMemory ? "frees_memory" : "denyoom")
                         .keys(path, path, 1)
                         .check(this::checkStandalone)
                         .help(summary, syntax.toArray(String[]::new)));

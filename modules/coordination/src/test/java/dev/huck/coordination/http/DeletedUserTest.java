@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.huck.coordination.Coordinator;
+import dev.huck.coordination.watch.ReplyFields;
 import dev.huck.harness.RespTestClient;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.BufferedReader;

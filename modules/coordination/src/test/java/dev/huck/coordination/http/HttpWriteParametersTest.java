@@ -3,6 +3,7 @@ package dev.huck.coordination.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.coordination.Coordinator;
+import dev.huck.coordination.watch.ReplyFields;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.coordination.Coordinator;
+import dev.huck.coordination.watch.ReplyFields;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.coordination.Coordinator;
+import dev.huck.coordination.watch.ReplyFields;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.coordination.watch.ReplyFields;
 import dev.huck.raft.api.Result;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -31,7 +32,7 @@ class TansuJsonDocumentsTest {
             })
     void valuesAreEncodedAsJsonStringOrBase64(String type, String value, String shown) {
         ReplyFields node = new ReplyFields(
-                Map.of("value", text(value), "type", text(type), "kind", text("blob"), "parent", text("/")));
+                Map.of("value", text(value), "type", text(type), "kind", text("blob"), "parent", text("/")), text(""));
         String json = JsonCodec.text(TansuJsonDocuments.of(node));
         assertTrue(json.startsWith("{" + shown + ",\"metadata\""), json);
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.coordination.Coordinator;
 import dev.huck.coordination.CoordinatorShell;
+import dev.huck.coordination.watch.ReplyFields;
 import dev.huck.harness.RespTestClient;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.testkit.cluster.TestCluster;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.huck.coordination.Coordinator;
 import dev.huck.coordination.CoordinatorShell;
+import dev.huck.coordination.watch.ReplyFields;
 import dev.huck.harness.RespTestClient;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.testkit.cluster.TestCluster;
@@ -34,13 +35,12 @@ class FollowChangesCommandTest {
     }
 
     private static String text(Result event) {
-        return CoordinatorShell.text(FollowChangesReplyEncoder.field(event, "key")) + " "
-                + CoordinatorShell.text(FollowChangesReplyEncoder.field(event, "value"));
+        return CoordinatorShell.text(ReplyFields.of(event).values().getOrDefault("key", new Result.Nil())) + " "
+                + CoordinatorShell.text(ReplyFields.of(event).values().getOrDefault("value", new Result.Nil()));
     }
 
     private static long newest() {
-        return FollowChangesReplyEncoder.field(NODE.send("KEY", "GET", "/"), "index")
-                .asLong();
+        return ReplyFields.of(NODE.send("KEY", "GET", "/")).number("index");
     }
 
     @ParameterizedTest

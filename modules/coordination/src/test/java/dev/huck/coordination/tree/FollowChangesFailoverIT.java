@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.coordination.CoordinatorShell;
+import dev.huck.coordination.watch.ReplyFields;
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.NodeProcess;
 import dev.huck.harness.RespTestClient;
@@ -62,8 +63,7 @@ class FollowChangesFailoverIT {
                     if (reply.isError()) {
                         break;
                     }
-                    written.put(
-                            FollowChangesReplyEncoder.field(reply, "updated").asLong(), "" + value);
+                    written.put(ReplyFields.of(reply).number("updated"), "" + value);
                 }
             } catch (IOException killed) {
                 Thread.sleep(10);
@@ -88,12 +88,8 @@ class FollowChangesFailoverIT {
                         break;
                     }
                     Result event = ((Result.Array) change).elements().get(1);
-                    assertEquals(
-                            last + 1,
-                            FollowChangesReplyEncoder.field(event, "id").asLong());
-                    read.put(
-                            ++last,
-                            FollowChangesReplyEncoder.field(event, "value").asString());
+                    assertEquals(last + 1, ReplyFields.of(event).number("id"));
+                    read.put(++last, ReplyFields.of(event).text("value"));
                 }
             } catch (IOException killed) {
                 // Resume on another node, from the same position.

@@ -1,15 +1,24 @@
 package dev.huck.log.tool;
 
+import dev.huck.raft.api.ArchiveCoverage;
 import dev.huck.raft.api.DirectoryCheck;
 import dev.huck.raft.api.DirectoryDamage;
 import dev.huck.raft.api.NodeDirectory;
 import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** Implements {@code huck-log verify}, which checks a node's directory or a backup file for damage. */
 @Command(
@@ -26,17 +35,58 @@ final class VerifyCommand extends NodeDirectoryCommand {
     @Option(names = "--json", description = "print one JSON object instead")
     private boolean json;
 
+    @Option(
+            names = "--newest",
+            description = "of scheduled backups, check only each group's newest one and the log after it")
+    private boolean isNewestOnly;
+
+    @Option(
+            names = "--max-age",
+            paramLabel = "time",
+            converter = AgeConverter.class,
+            description =
+                    "count it as damage unless scheduled backups are complete up to this long ago, such as 30m or 8h")
+    private @Nullable Duration maxAge;
+
+    static final class AgeConverter implements ITypeConverter<Duration> {
+        @Override
+        public Duration convert(String text) {
+            try {
+                return Duration.parse("PT" + text);
+            } catch (DateTimeParseException e) {
+                throw new TypeConversionException("'" + text + "' is not a time such as 90s, 30m or 48h");
+            }
+        }
+    }
+
+    private DirectoryCheck verify(NodeDirectory directory, Consumer<DirectoryDamage> found) {
+        DirectoryCheck check = (isNewestOnly ? directory.newest() : directory).verify(found);
+        Optional<Instant> complete =
+                maxAge == null ? Optional.empty() : directory.coverage().map(ArchiveCoverage::completeUntil);
+        if (maxAge == null
+                || complete.filter(Instant.now().minus(maxAge)::isBefore).isPresent()) {
+            return check;
+        }
+        found.accept(new DirectoryDamage(
+                "archive",
+                0,
+                0,
+                complete.map(time -> "it is complete only up to " + time + ", which is older than --max-age")
+                        .orElse("--max-age needs scheduled backups that can be restored")));
+        return new DirectoryCheck(check.entries(), check.first(), check.last(), check.term(), check.corrupt() + 1);
+    }
+
     @Override
     int run(NodeDirectory directory, PrintWriter out) {
         DirectoryCheck check;
         if (json) {
             List<DirectoryDamage> damages = new ArrayList<>();
-            check = directory.verify(damages::add);
+            check = verify(directory, damages::add);
             Map<String, Object> fields = new HashMap<>(Map.of("check", check, "damages", damages));
             directory.coverage().ifPresent(coverage -> fields.put("coverage", coverage));
             out.println(JsonFormatter.of(fields));
         } else {
-            check = directory.verify(damage -> out.println(TerminalFormatter.of(damage)));
+            check = verify(directory, damage -> out.println(TerminalFormatter.of(damage)));
             directory.coverage().ifPresent(coverage -> out.println("complete " + TerminalFormatter.of(coverage)));
             out.println(TerminalFormatter.of(check));
         }

@@ -52,6 +52,23 @@ class BackupHistoriesTest {
     }
 
     @Test
+    void archiveThatEndsLongerAgoThanTheMaximumAgeFails() throws Exception {
+        start();
+        awaitVerified("");
+        cluster.stop("a");
+
+        assertEquals(
+                0,
+                HuckLogInvocation.of("verify", "--newest", "--max-age", "1h", backups)
+                        .code());
+        HuckLogInvocation old = HuckLogInvocation.of("verify", "--max-age", "0s", backups);
+        assertTrue(old.code() == 1 && old.out().contains("older than --max-age"), old.out());
+        assertTrue(HuckLogInvocation.of("verify", "--max-age", "soon", backups)
+                .err()
+                .contains("such as 90s"));
+    }
+
+    @Test
     void rolledBackClusterBeginsANewHistoryWithAllGroupsAndBothCanBeRestored() throws Exception {
         start();
         cluster.create("a", "busy", "default", "a");

@@ -50,6 +50,7 @@ final class EncodingBuffer {
         if (needed > bytes.length) {
             String excess = budget.excess(needed);
             if (excess != null) {
+                budget.onLimit("ERR the string is " + excess);
                 throw new LuaLibraryException("the string is " + excess);
             }
             long larger = needed + needed / 2;

@@ -109,12 +109,12 @@ final class LuaSandbox {
             boolean isStopped = isStopped(arguments + 2);
             callbacks.throwFailure();
             if (isStopped) {
-                throw new CommandException("ERR " + stack.text(-1) + " script: " + name);
+                throw new CommandException(budget.onLimit("ERR " + stack.text(-1) + " script: " + name));
             }
             if (lua.lua_toboolean(stack.state, 1) == 0) {
                 String location = text("place");
-                throw new CommandException(
-                        message() + (location == null ? "" : " script: " + name + ", on " + location + "."));
+                throw new CommandException(budget.errorReply(message())
+                        + (location == null ? "" : " script: " + name + ", on " + location + "."));
             }
             results.write(reply, callbacks.isResp3());
         } finally {

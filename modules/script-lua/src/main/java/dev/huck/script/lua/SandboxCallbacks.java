@@ -240,8 +240,10 @@ final class SandboxCallbacks {
     private int prepareSource(LuaStack stack) {
         long limit = run == null ? Long.MAX_VALUE : run.longestSource();
         if (stack.view(1).remaining() > limit) {
-            throw new LuaLibraryException("the code is too long to compile: the limit is " + (limit >> 10)
-                    + " KB. Split it, or start all nodes with a larger heap (-Xmx)");
+            String error = "the code is too long to compile: the limit is " + (limit >> 10)
+                    + " KB. Split it, or start all nodes with a larger heap (-Xmx)";
+            budget.onLimit("ERR " + error);
+            throw new LuaLibraryException(error);
         }
         stack.push(ScriptCompiler.preventFolding(stack.bytes(1)));
         return 1;

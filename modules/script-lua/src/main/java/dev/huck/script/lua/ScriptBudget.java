@@ -135,6 +135,18 @@ final class ScriptBudget {
         return "longer than " + (maxBytes >> 20) + " MB" + advice;
     }
 
+    /** Reports an exceeded limit, and returns the error reply. */
+    String onLimit(String error) {
+        if (run != null) {
+            run.onLimit(error);
+        }
+        return error;
+    }
+
+    String errorReply(String error) {
+        return run == null ? error : run.errorReply(error);
+    }
+
     /** Returns the maximum size of a command, a reply or an encoded value. */
     long maxHeapBytes() {
         return run == null

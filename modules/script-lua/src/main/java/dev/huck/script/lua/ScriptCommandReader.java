@@ -41,7 +41,7 @@ final class ScriptCommandReader {
         }
         String excess = budget.excess(length);
         if (excess != null) {
-            throw new CommandException("ERR the script's command is " + excess);
+            throw new CommandException(budget.onLimit("ERR the script's command is " + excess));
         }
         budget.chargeValues(count);
         budget.chargeBytes(length);

@@ -89,7 +89,7 @@ final class ScriptResultReader {
         if (bytes > allowedBytes) {
             String excess = budget.excess(bytes);
             if (excess != null) {
-                throw new CommandException("ERR the script's reply is " + excess);
+                throw new CommandException(budget.onLimit("ERR the script's reply is " + excess));
             }
             allowedBytes = budget.maxHeapBytes();
         }
@@ -157,7 +157,7 @@ final class ScriptResultReader {
     /** Reads the value of a type field, which is on top of the stack. */
     private void typed(TypeField field, int depth) {
         switch (field) {
-            case ERR -> addText(text(), Reply::error);
+            case ERR -> addText(depth == 1 ? budget.errorReply(text()) : text(), Reply::error);
             case OK -> addText(text(), Reply::simple);
             case DOUBLE -> addText(decimal(stack.number(-1)), Reply::decimal);
             case BIG_NUMBER -> read(LuaStack.STRING, depth);

@@ -63,7 +63,7 @@ public final class StorePath implements Path {
         return String.join("/", names);
     }
 
-    StorePath child(BackupStore.Item item) {
+    public StorePath child(BackupStore.Item item) {
         return new StorePath(system, isAbsolute, followedBy(List.of(item.name())), item);
     }
 

@@ -4,8 +4,10 @@ import dev.huck.raft.api.internal.StorePath;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Keeps backups as objects, which are written whole, and are never appended to or renamed. A key consists of names with slashes between
@@ -55,6 +57,25 @@ public interface BackupStore {
      * @param folder a key without a final slash; empty for the top
      */
     List<Item> list(String folder) throws IOException;
+
+    /**
+     * Passes the objects directly within a folder on, in the order of their names. A folder may have a million objects, so a store that
+     * lists in pages should fetch only those that are needed.
+     *
+     * @param after only objects with a greater name are listed; empty for all
+     * @param visitor returns whether further objects are wanted
+     */
+    default void list(String folder, String after, Predicate<Item> visitor) throws IOException {
+        List<Item> sorted = list(folder).stream()
+                .filter(item -> !item.isFolder() && item.name().compareTo(after) > 0)
+                .sorted(Comparator.comparing(Item::name))
+                .toList();
+        for (Item item : sorted) {
+            if (!visitor.test(item)) {
+                return;
+            }
+        }
+    }
 
     /** Describes the object or the folder with a key, which is not empty. */
     Optional<Item> find(String key) throws IOException;

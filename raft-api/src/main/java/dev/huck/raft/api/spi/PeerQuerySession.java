@@ -22,6 +22,15 @@ public interface PeerQuerySession {
     }
 
     /**
+     * The number of the cluster's other members.
+     *
+     * @return 0 by default
+     */
+    default int peerCount() {
+        return 0;
+    }
+
+    /**
      * Like {@link Session#replyAfterAskingPeers}, with any number of questions.
      *
      * @param command the client's command

@@ -108,6 +108,24 @@ public interface ScriptEngine extends AutoCloseable {
         default long maxMemory() {
             return 512 << 20;
         }
+
+        /**
+         * Reports that the script has exceeded a limit that Redis does not have. The script may catch the error, so the caller ends it
+         * through {@link #maxSteps} if it undoes such scripts.
+         *
+         * @param error the error reply
+         */
+        default void onLimit(String error) {}
+
+        /**
+         * Returns the reply for a script that raises or returns an error.
+         *
+         * @param error the script's error
+         * @return that error by default
+         */
+        default String errorReply(String error) {
+            return error;
+        }
     }
 
     /**
@@ -130,7 +148,7 @@ public interface ScriptEngine extends AutoCloseable {
     /**
      * Runs a script and writes its return value as the reply.
      *
-     * <p><b>On failure.</b> The effects of the commands that the script has already run are not undone. A script that
+     * <p><b>On failure.</b> The engine undoes none of the commands that the script has already run. A script that
      * takes too many steps or too much memory is stopped at the same point on every node.
      *
      * @param script the script

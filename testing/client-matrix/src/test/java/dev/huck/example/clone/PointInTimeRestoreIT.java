@@ -19,11 +19,13 @@ import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.testkit.cluster.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -85,7 +87,7 @@ class PointInTimeRestoreIT {
             List<Object[]> commands = new ArrayList<>();
             commands.add(new Object[] {"RPUSH", prefix + "in", "a", "b"});
             for (int i = 0; i < 30; i++) {
-                commands.add(new Object[] {"MSET", prefix + "a" + i, i, prefix + "b" + i, i});
+                commands.add(new Object[] {"MSET", "{" + prefix + i + "}a", i, "{" + prefix + i + "}b", i});
                 commands.add(new Object[] {"SADD", prefix + "set", i, -i});
                 commands.add(new Object[] {"SPOP", prefix + "set"});
                 commands.add(new Object[] {"XADD", prefix + "stream", "*", "n", i});
@@ -155,7 +157,8 @@ class PointInTimeRestoreIT {
             CompletableFuture<Void> load = CompletableFuture.runAsync(() -> {
                 try (RespTestClient client = layout.connect(survivor)) {
                     for (int i = 0; isLoading.get(); i++) {
-                        client.call("MSET", "load:a", i, "load:b", i, "load:c", i);
+                        client.call("SET", "load:" + i % 5, i);
+                        client.call("DEL", "load:0", "load:1", "load:2");
                         LockSupport.parkNanos(LOAD_PAUSE_NANOS);
                     }
                 } catch (IOException e) {
@@ -351,10 +354,17 @@ class PointInTimeRestoreIT {
         assertEquals(1, files(backups, ".backup").size());
         long next = Long.parseLong(name.substring(name.indexOf('-') + 1)) + 1;
         try (NodeProcess node = restoring("new", backups, Long.toString(next))) {
-            // The header has the digest of all replies.
+            byte[] restored =
+                    Files.readAllBytes(node.start().data().resolve("snapshots").resolve(name));
+            // The header has the digest of all replies. The only block follows, with its length and one more byte for
+            // the hold.
+            int block = 48 + ByteBuffer.wrap(snapshot).getInt(12) + 4 + 4;
+            int length = ByteBuffer.wrap(snapshot).getInt(block - 4);
+            assertArrayEquals(Arrays.copyOf(snapshot, block - 4), Arrays.copyOf(restored, block - 4));
+            assertEquals('H', restored[block]);
             assertArrayEquals(
-                    snapshot,
-                    Files.readAllBytes(node.start().data().resolve("snapshots").resolve(name)));
+                    Arrays.copyOfRange(snapshot, block, block + length),
+                    Arrays.copyOfRange(restored, block + 1, block + 1 + length));
         }
     }
 

@@ -76,7 +76,7 @@ final class MixWriter implements AutoCloseable {
             case 0, 1 -> set(wire, List.of(key), SMALL, true, "SET", key, value, "PX", TimedWrite.TTL_MILLIS);
             case 2, 3 -> set(wire, List.of(key), SMALL, true, "SET", key, value, "PXAT", now + TimedWrite.TTL_MILLIS);
             case 4 -> {
-                String other = key + ":2";
+                String other = "{" + key + "}:2";
                 set(wire, List.of(key, other), SMALL, false, "MSET", key, value, other, TimedWrite.value(other, SMALL));
             }
             case 5 -> {

@@ -210,7 +210,8 @@ class ShardedRestoreIT {
             change(node, "PLACE", "shard-0", lost.address());
             change(node, "PLACE", "shard-1", lost.address());
             // The keys b, c and a are in the shards 0, 1 and 2.
-            assertEquals("OK", node.askWithRetry("MSET", "a", "1", "c", "3"));
+            assertEquals("OK", node.askWithRetry("SET", "a", "1"));
+            assertEquals("OK", node.askWithRetry("SET", "c", "3"));
             assertEquals("OK", node.askWithRetry("SET", "b", "2"));
             Object script = node.askWithRetry("SCRIPT", "LOAD", "return redis.call('INCR', KEYS[1])");
             awaitArchived(backups, "--key", "b");

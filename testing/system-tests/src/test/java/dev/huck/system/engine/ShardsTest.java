@@ -80,7 +80,7 @@ class ShardsTest {
 
     @Test
     void eachShardHasOnlyItsKeys() throws IOException {
-        assertEquals("OK", relayed.call("MSET", "a", 1, "b", 2, "c", 3));
+        assertEquals("[OK, OK, OK]", pipeline(relayed, "SET a 1", "SET b 2", "SET c 3"));
         assertEquals(
                 "[OK, [b], CROSSSLOT, OK, [c], OK, [a]]",
                 pipeline(
@@ -123,10 +123,12 @@ class ShardsTest {
     void splitCommandsKeepTheOrderOfKeysAndReplies() throws IOException {
         for (RespTestClient client : List.of(local, relayed)) {
             assertEquals(
-                    "[OK, [4, null, 2, 3, 4], 4, 3, x, 3, 2, 1, 0]",
+                    "[OK, OK, OK, [4, null, 2, 3, 4], 4, 3, x, 3, 2, 1, 0]",
                     pipeline(
                             client,
-                            "MSET a 1 b 2 c 3 a 4",
+                            "MSET a 1 a 4",
+                            "SET b 2",
+                            "SET c 3",
                             "MGET a none b c a",
                             "EXISTS a b c a",
                             "TOUCH a b c",
@@ -275,8 +277,8 @@ class ShardsTest {
     void rightsApplyInEveryShardAndInScripts() throws Exception {
         assertEquals("OK", relayed.call("ACL", "SETUSER", "ann", "on", ">secret", "~a", "~b", "+@all", "-incr"));
         assertEquals(
-                "[OK, OK, NOPERM, NOPERM, NOPERM, [1, 2]]",
-                pipeline(relayed, "AUTH ann secret", "MSET a 1 b 2", "MSET a 3 c 3", "GET c", "INCR a", "MGET a b"));
+                "[OK, OK, OK, NOPERM, NOPERM, NOPERM, [1, 2]]",
+                pipeline(relayed, "AUTH ann secret", "SET a 1", "SET b 2", "DEL a c", "GET c", "INCR a", "MGET a b"));
         assertTrue(relayed.call("EVAL", "return redis.call('incr', KEYS[1])", 1, "b") instanceof ErrorReply);
         assertEquals("[[1, 2, null]]", pipeline(local, "MGET a b c"));
     }

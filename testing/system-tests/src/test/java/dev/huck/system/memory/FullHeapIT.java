@@ -90,7 +90,8 @@ class FullHeapIT {
                         count == 15
                                 ? reply instanceof List<?> all && all.size() == count + 1
                                 : reply instanceof RespTestClient.ErrorReply error
-                                        && error.message().startsWith("NOREPLY done, but"),
+                                        && error.message()
+                                                .matches("EXECABORT .* the reply is too long.*Nothing was executed"),
                         () -> count + ": " + (reply instanceof RespTestClient.ErrorReply ? reply : "no error"));
             }
         }
@@ -102,7 +103,7 @@ class FullHeapIT {
             String reply = String.valueOf(wire.call(read.toArray()));
             assertTrue(reply.contains("MB that the leader passes to another node"), reply);
         }
-        assertEquals("5", follower.ask("GET", "done"));
+        assertEquals("1", follower.ask("GET", "done"));
         assertEquals(3, cluster.alive().size());
     }
 

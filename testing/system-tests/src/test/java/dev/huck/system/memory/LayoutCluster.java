@@ -81,14 +81,11 @@ record LayoutCluster(Layout layout, ClusterProcesses processes) implements AutoC
 
     /** Waits until each group takes writes and scripts, and knows the size of the heap. Leaves three keys. */
     void awaitWrites() throws Exception {
-        Await.until(
-                "writes and scripts",
-                () -> "OK".equals(ask("MSET", "a", 1, "b", 1, "c", 1))
-                        && ask("EVAL", "return 1", 1, "a") instanceof Long);
+        Await.until("writes and scripts", () -> writesInEachShard() && ask("EVAL", "return 1", 1, "a") instanceof Long);
         for (String group : layout.groups()) {
             Await.until(
                     "the size of the heap",
-                    () -> "OK".equals(ask("MSET", "a", 1, "b", 1, "c", 1))
+                    () -> writesInEachShard()
                             && askGroup(group, "CONFIG", "GET", "heap-size") instanceof List<?> size
                             && !size.contains("0"));
         }
@@ -105,6 +102,10 @@ record LayoutCluster(Layout layout, ClusterProcesses processes) implements AutoC
         }
         // A read waits until the log is replayed, which may take longer than the client's timeout.
         Await.retrying(keys + " keys", () -> keys.equals(ask("DBSIZE")) ? keys : null);
+    }
+
+    private boolean writesInEachShard() throws IOException {
+        return "OK".equals(ask("SET", "a", 1)) && "OK".equals(ask("SET", "b", 1)) && "OK".equals(ask("SET", "c", 1));
     }
 
     @Override

@@ -8,6 +8,9 @@ import java.util.concurrent.TimeUnit;
  * overlapping pauses combine to the later end and the stricter mode.
  */
 final class ClientPause {
+    /** A node's answer to another node's {@code CLIENT PAUSE} or {@code CLIENT UNPAUSE}. */
+    static final String CONFIRMED = "OK";
+
     private static final long MAX_PAUSE_MILLIS = TimeUnit.DAYS.toMillis(10_000);
 
     private boolean isOn;

@@ -4,10 +4,15 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.api.internal.SharedBudget;
 import dev.huck.transport.redcon.io.ClientOutputMemoryBudget;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * All client connections of a transport, and their shared limits. Each accepted connection takes a slot before it is
@@ -30,7 +35,18 @@ public final class ClientRegistry {
     /** The error for clients that are refused because of the connection limit. */
     public static final String MAX_CLIENTS_ERROR = "ERR max number of clients reached";
 
-    private volatile int maxClients;
+    private static final Logger log = LoggerFactory.getLogger(ClientRegistry.class);
+    private static final Executor IN_A_SECOND = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
+
+    /** While this many more clients fit, the open files are not counted again until the number of clients has grown. */
+    private static final int AMPLE_CLIENTS = 16_384;
+
+    private volatile int wantedClients;
+
+    /** For how many clients the process had file descriptors when they were last counted. */
+    private volatile int clientsWithFiles;
+
+    private int warnedClients = Integer.MAX_VALUE;
     private final AtomicInteger clientSlotsInUse = new AtomicInteger();
     private final AtomicInteger reservedSlotsInUse = new AtomicInteger();
     private final AtomicLong lastId = new AtomicLong();
@@ -42,25 +58,53 @@ public final class ClientRegistry {
     private volatile boolean stopped;
 
     public ClientRegistry(Options options) {
-        this.maxClients = OpenFileLimit.maxClients(options.maxConnections(), 0);
+        this.wantedClients = options.maxConnections();
         // The caller has already checked the memory budget against the heap size.
         this.inputBudget = new SharedBudget(options.memoryBudgetBytes());
         this.outputBudget = new ClientOutputMemoryBudget(options.memoryBudgetBytes());
+        countFiles();
+    }
+
+    /** Keeps the limit of clients in line with the open files until {@link #stop}, because replicas open theirs later. */
+    public void watchFiles() {
+        if (!stopped) {
+            if (clientsWithFiles - clientSlotsInUse.get() < AMPLE_CLIENTS) {
+                countFiles();
+            }
+            IN_A_SECOND.execute(this::watchFiles);
+        }
+    }
+
+    /** Disconnects the newest clients if they have taken most of the files that are kept for the node. */
+    private synchronized void countFiles() {
+        clientsWithFiles = OpenFileLimit.maxClients(clientSlotsInUse.get());
+        if (clientsWithFiles < wantedClients && clientsWithFiles < warnedClients / 10 * 9) {
+            warnedClients = clientsWithFiles;
+            log.warn(
+                    "accepting at most {} clients instead of {} (--max-connections), because the node needs some open files"
+                            + " itself: raise the limit on them (ulimit -n)",
+                    clientsWithFiles,
+                    wantedClients);
+        }
+        if (clientSlotsInUse.get() - RESERVED_SLOTS > clientsWithFiles) {
+            oldestFirst().stream().skip(clientsWithFiles).forEach(RespConnection::kill);
+        }
     }
 
     /** How many clients may be connected. */
     public int maxClients() {
-        return maxClients;
+        return Math.min(wantedClients, clientsWithFiles);
     }
 
     /** Changes the client limit, as far as the limit on open files allows. Connected clients stay connected. */
     public void maxClients(int wanted) {
-        maxClients = OpenFileLimit.maxClients(wanted, clientSlotsInUse.get());
+        wantedClients = wanted;
+        countFiles();
     }
 
     /** Acquires a client slot; returns false if all are taken. */
     public boolean acquireClientSlot() {
-        return tryAcquire(clientSlotsInUse, maxClients);
+        return tryAcquire(clientSlotsInUse, maxClients());
     }
 
     public void releaseClientSlot() {
@@ -112,9 +156,10 @@ public final class ClientRegistry {
         return connections.get(id);
     }
 
-    /** Returns all clients, the oldest first. */
+    /** Returns the clients that have not left, the oldest first. */
     List<RespConnection> oldestFirst() {
         return connections.values().stream()
+                .filter(connection -> !connection.hasLeft())
                 .sorted((one, other) -> Long.compare(one.id(), other.id()))
                 .toList();
     }

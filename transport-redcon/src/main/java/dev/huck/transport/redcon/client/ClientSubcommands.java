@@ -69,7 +69,7 @@ final class ClientSubcommands {
                 this::pause);
         table.add(spec("unpause", arity(1)).flags("admin").help("Ends that while."), (dispatcher, command) -> {
             clients.unpause();
-            dispatcher.reply(ReplySink::ok);
+            dispatcher.replyAfterAskingPeers(command, (others, reply) -> reply.ok());
         });
         table.add(
                 spec("unblock", atLeast(2))
@@ -157,6 +157,11 @@ final class ClientSubcommands {
     }
 
     private void pause(RespDispatcher dispatcher, Command command) {
+        pauseOwnClients(command);
+        dispatcher.replyAfterPausingPeers(command, clients::unpause);
+    }
+
+    private void pauseOwnClients(Command command) {
         checkMaxArguments(3, command);
         boolean writes = command.count() == 3 && command.is(2, "write");
         if (command.count() == 3 && !writes && !command.is(2, "all")) {
@@ -172,7 +177,6 @@ final class ClientSubcommands {
             throw new CommandException("ERR timeout is negative");
         }
         clients.pause().begin(millis, !writes);
-        dispatcher.reply(ReplySink::ok);
     }
 
     private static void ok(RespDispatcher dispatcher, Command command) {
@@ -248,10 +252,16 @@ final class ClientSubcommands {
         }
     }
 
-    /** Runs another node's {@code CLIENT LIST} or {@code CLIENT KILL} for this node's clients. */
+    /** Runs another node's {@code CLIENT LIST}, {@code KILL}, {@code PAUSE} or {@code UNPAUSE} for this node's clients. */
     String answerPeer(Command command) {
         if (command.is(0, "list")) {
             return lines(clients.oldestFirst(), command);
+        } else if (command.is(0, "pause")) {
+            pauseOwnClients(command);
+            return ClientPause.CONFIRMED;
+        } else if (command.is(0, "unpause")) {
+            clients.unpause();
+            return ClientPause.CONFIRMED;
         } else if (!command.is(0, "kill")) {
             throw CommandException.unknownSubcommand(command);
         }

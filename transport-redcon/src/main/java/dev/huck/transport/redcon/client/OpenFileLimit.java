@@ -18,40 +18,29 @@ final class OpenFileLimit {
 
     /**
      * File descriptors kept for links to peers, the log and snapshots, in addition to those of the reserved and
-     * overflow slots.
+     * overflow slots. A quarter of the node's own files is added, because each replica opens further ones at times.
      */
     private static final int RESERVED_FILES = 32;
 
     private OpenFileLimit() {}
 
     /**
-     * Returns the wanted number of clients, or fewer if there are not enough file descriptors. If the limit is unknown,
-     * returns the wanted number.
+     * Returns for how many clients there are file descriptors now; {@link Integer#MAX_VALUE} if the limit is unknown.
      *
      * @param connected the number of clients that are currently connected
      */
-    static int maxClients(int wanted, int connected) {
+    static int maxClients(int connected) {
         try (Stream<Path> open = Files.list(SELF.resolve("fd"))) {
-            return maxClients(wanted, parseLimit(Files.readAllLines(SELF.resolve("limits"))), open.count() - connected);
+            return maxClients(parseLimit(Files.readAllLines(SELF.resolve("limits"))), open.count() - connected);
         } catch (IOException | RuntimeException e) {
             log.debug("the limit on open files is not known", e);
-            return wanted;
+            return Integer.MAX_VALUE;
         }
     }
 
-    static int maxClients(int wanted, long limit, long open) {
-        long most = Math.max(
-                1, limit - open - ClientRegistry.RESERVED_SLOTS - ClientRegistry.OVERFLOW_SLOTS - RESERVED_FILES);
-        if (most >= wanted) {
-            return wanted;
-        }
-        log.warn(
-                "accepting at most {} clients instead of {} (--max-connections): the limit on open files is {}, and the"
-                        + " node needs some itself; raise that limit (ulimit -n)",
-                most,
-                wanted,
-                limit);
-        return (int) most;
+    static int maxClients(long limit, long open) {
+        long reserved = ClientRegistry.RESERVED_SLOTS + ClientRegistry.OVERFLOW_SLOTS + RESERVED_FILES + open / 4;
+        return (int) Math.min(Integer.MAX_VALUE, Math.max(1, limit - open - reserved));
     }
 
     /** Parses the lines of {@code /proc/self/limits}. */

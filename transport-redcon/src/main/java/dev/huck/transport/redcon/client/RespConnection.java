@@ -29,6 +29,7 @@ public final class RespConnection implements ClientConnection {
     private final RedirectedInvalidationQueue redirectedInvalidations = new RedirectedInvalidationQueue();
 
     private volatile boolean engineWantsInput = true;
+    private volatile boolean hasLeft;
     private volatile boolean stopped;
 
     /** Whether the engine has requested a takeover of the connection by another protocol. */
@@ -142,6 +143,15 @@ public final class RespConnection implements ClientConnection {
     @Override
     public void whenSent(Runnable task) {
         socket.outbox().whenSent(task);
+    }
+
+    /** Records that the client has closed its side, and that all its commands have been read. */
+    void markLeft() {
+        hasLeft = true;
+    }
+
+    boolean hasLeft() {
+        return hasLeft;
     }
 
     /** Sets the callback that receives the code of each error reply. */

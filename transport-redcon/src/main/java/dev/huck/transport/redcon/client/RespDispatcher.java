@@ -7,7 +7,9 @@ import dev.huck.raft.api.spi.PeerQuerySession;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.api.spi.Session;
 import dev.huck.transport.redcon.resp.ReplyBuffer;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -184,6 +186,29 @@ public final class RespDispatcher {
         } else {
             replyAfterAskingPeers(kill, respond);
         }
+    }
+
+    /**
+     * Has the other nodes run {@code CLIENT PAUSE} too. If one does not confirm that, all pauses end, and the command is refused.
+     *
+     * @param unpause ends this node's pause
+     */
+    void replyAfterPausingPeers(Command pause, Runnable unpause) {
+        if (!(session instanceof PeerQuerySession queries) || queries.peerCount() == 0) {
+            reply(ReplySink::ok);
+            return;
+        }
+        hasUnflushedCommands = true;
+        queries.replyAfterQuery(pause, peers -> peers.ask(pause).thenCompose(answers -> {
+            if (Collections.frequency(answers, ClientPause.CONFIRMED) >= queries.peerCount()) {
+                return CompletableFuture.<Consumer<Reply>>completedStage(Reply::ok);
+            }
+            unpause.run();
+            return peers.ask(Command.of("client", "unpause"))
+                    .thenApply(
+                            ended -> reply -> reply.error(
+                                    "ERR nothing is paused, because a member does not answer or runs an earlier release: see RAFT HEALTH"));
+        }));
     }
 
     /** Unblocks another client, and answers the current command with the result. */

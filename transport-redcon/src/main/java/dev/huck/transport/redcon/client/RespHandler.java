@@ -387,6 +387,7 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
             context.close();
             return;
         }
+        connection.markLeft();
         dispatcher.inputEnded();
         if (!dispatcher.ended()) {
             // The client may wait for replies, as {@code printf … | nc} does.

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 class OpenFileLimitTest {
-    private final Logger log = (Logger) LoggerFactory.getLogger(OpenFileLimit.class);
+    private final Logger log = (Logger) LoggerFactory.getLogger(ClientRegistry.class);
     private final ListAppender<ILoggingEvent> said = new ListAppender<>();
 
     @BeforeEach
@@ -29,12 +29,9 @@ class OpenFileLimitTest {
     }
 
     @Test
-    void clientLimitReservesDescriptorsForTheNodeAndLogsAWarning() {
-        assertEquals(42, OpenFileLimit.maxClients(10_000, 256, 70));
-        assertEquals(
-                List.of("accepting at most 42 clients instead of 10000 (--max-connections): the limit on open files is"
-                        + " 256, and the node needs some itself; raise that limit (ulimit -n)"),
-                said.list.stream().map(ILoggingEvent::getFormattedMessage).toList());
+    void clientLimitReservesMoreDescriptorsForANodeWithMoreFiles() {
+        assertEquals(25, OpenFileLimit.maxClients(256, 70));
+        assertEquals(380, OpenFileLimit.maxClients(1024, 400));
     }
 
     @Test
@@ -43,19 +40,13 @@ class OpenFileLimitTest {
                 new TransportFixture(TransportFixture.options().maxConnections(Integer.MAX_VALUE), true)) {
             assertEquals("+PONG\r\n", served.exchange("PING\r\n"));
         }
-        boolean limited = OpenFileLimit.maxClients(Integer.MAX_VALUE, 0) < Integer.MAX_VALUE;
-        assertEquals(limited ? 2 : 0, said.list.size(), "once at its start, and once for this test");
-    }
-
-    @Test
-    void clientLimitIsUnchangedIfThereAreEnoughDescriptors() {
-        assertEquals(10_000, OpenFileLimit.maxClients(10_000, 20_000, 70));
-        assertEquals(List.of(), said.list);
+        boolean limited = OpenFileLimit.maxClients(0) < Integer.MAX_VALUE;
+        assertEquals(limited ? 1 : 0, said.list.size());
     }
 
     @Test
     void veryLowOpenFileLimitStillAllowsOneClient() {
-        assertEquals(1, OpenFileLimit.maxClients(10_000, 100, 70));
+        assertEquals(1, OpenFileLimit.maxClients(100, 70));
     }
 
     @Test

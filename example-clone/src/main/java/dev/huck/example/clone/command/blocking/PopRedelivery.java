@@ -3,10 +3,12 @@ package dev.huck.example.clone.command.blocking;
 import static dev.huck.raft.api.Arity.arity;
 
 import dev.huck.example.clone.command.support.DiscardingReply;
+import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.StateChecksum;
 import dev.huck.raft.api.WriteContext;
 import java.io.DataInput;
@@ -17,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -25,21 +28,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pushes popped elements back if the client's node does not confirm within {@code redeliver-after} that it has sent the
- * reply. Until the confirmation the elements stay in the replicated state, so they survive a crash of that node.
+ * Keeps the elements of blocking pops in the replicated state until their delivery is confirmed, so that they survive a crash of the
+ * client's node. That node claims a pop that has waited before it replies, and only an unclaimed pop is pushed back. With
+ * {@code redeliver-after}, there are no claims, and every pop is pushed back unless its delivery is confirmed in time.
  */
 public final class PopRedelivery {
     private static final Logger LOG = LoggerFactory.getLogger(PopRedelivery.class);
     private static final String DELIVERED = "pop-delivered";
     private static final String UNDELIVERED = "pop-undelivered";
+    private static final String CLAIMED = "pop-claimed";
+    private static final long CLAIM_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** In a snapshot, this bit of the database's number marks a claimed pop. */
+    private static final int CLAIMED_BIT = 0x80;
 
     private final Database database;
     /** The unconfirmed pops, keyed by the timestamp of the pop command, which is unique. */
     private final TreeMap<Long, UnconfirmedPop> unconfirmed = new TreeMap<>();
 
     private CommandTable commands = CommandTable.builder().build();
+    private int version;
 
-    private record UnconfirmedPop(long nanos, int database, List<Command> pushBacks) {}
+    private record UnconfirmedPop(long nanos, int database, List<Command> pushBacks, boolean isClaimed) {}
 
     public PopRedelivery(Database database) {
         this.database = database;
@@ -55,6 +65,8 @@ public final class PopRedelivery {
                 },
                 spec -> spec.flags("internal")
                         .help("Confirms that a client got what it popped; not for clients.", "pop"));
+        table.write(CLAIMED, arity(1), this::claim, spec -> spec.flags("internal")
+                .help("Claims what a client has popped, before the reply; not for clients.", "pop"));
         table.write(
                 UNDELIVERED,
                 arity(1),
@@ -68,6 +80,12 @@ public final class PopRedelivery {
                 spec -> spec.flags("internal").help("Puts back what a client did not get; not for clients.", "pop"));
     }
 
+    private void claim(WriteContext context, Command command, Reply reply) {
+        UnconfirmedPop pop = unconfirmed.computeIfPresent(
+                command.integer(0), (nanos, known) -> new UnconfirmedPop(nanos, known.database, known.pushBacks, true));
+        reply.integer(pop == null ? 0 : 1);
+    }
+
     /** Sets the command table that contains the push-back commands. */
     public void setCommandTable(CommandTable all) {
         commands = all;
@@ -76,21 +94,41 @@ public final class PopRedelivery {
     /** Registers a pop by the running command, together with the commands that would push its elements back. */
     void registerPop(WriteContext context, Supplier<List<Command>> pushBacks) {
         long nanos = context.nanos();
-        if (timeoutNanos() > 0 && context.ifDelivered(Command.of(DELIVERED, nanos))) {
-            unconfirmed.put(nanos, new UnconfirmedPop(nanos, database.selected(), pushBacks.get()));
+        boolean isKept = database.settings().redeliverAfter(context.version()) > 0
+                || (context.version() >= CommandVersionGate.HUCK_2_VERSION
+                        && context.hasWaited()
+                        && context.beforeDelivery(Command.of(CLAIMED, nanos)));
+        if (isKept && context.ifDelivered(Command.of(DELIVERED, nanos))) {
+            unconfirmed.put(nanos, new UnconfirmedPop(nanos, database.selected(), pushBacks.get(), false));
+            database.savepoint().onRollBack(() -> unconfirmed.remove(nanos), 0);
             context.ifUndelivered(() -> List.of(Command.of(UNDELIVERED, nanos)));
         } else {
             context.ifUndelivered(pushBacks);
         }
     }
 
+    /** Sets the command version in use. */
+    public void setVersion(int inUse) {
+        version = inUse;
+    }
+
     private long timeoutNanos() {
-        return TimeUnit.MILLISECONDS.toNanos(database.settings().redeliverAfter());
+        long millis = database.settings().redeliverAfter(version);
+        return millis == 0 && version >= CommandVersionGate.HUCK_2_VERSION
+                ? CLAIM_TIMEOUT_NANOS
+                : TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
     /** Discards the unconfirmed pops of a flushed database, so that no element is pushed back into it. */
-    public void onDatabaseFlushed(int number) {
-        unconfirmed.values().removeIf(pop -> pop.database == number);
+    public void onDatabaseFlushed(WriteContext context, int number) {
+        Map<Long, UnconfirmedPop> before = new TreeMap<>(unconfirmed);
+        database.savepoint().onRollBack(() -> unconfirmed.putAll(before), (long) Long.BYTES * before.size());
+        if (context.version() < CommandVersionGate.HUCK_2_VERSION) {
+            unconfirmed.values().removeIf(pop -> pop.database == number);
+        } else { // The pops can still be claimed.
+            unconfirmed.replaceAll((nanos, pop) ->
+                    pop.database == number ? new UnconfirmedPop(nanos, number, List.of(), pop.isClaimed) : pop);
+        }
     }
 
     /** Returns the number of unconfirmed pops. */
@@ -103,8 +141,9 @@ public final class PopRedelivery {
         return unconfirmed.isEmpty() ? Long.MAX_VALUE : unconfirmed.firstKey() + timeoutNanos();
     }
 
-    /** Pushes back all pops whose confirmation is overdue, newest first, which restores the order of a list. */
+    /** Pushes back all unclaimed pops whose confirmation is overdue, newest first, which restores the order of a list. */
     public void tick(WriteContext context) throws IOException {
+        version = context.version();
         if (timeoutNanos() == 0) {
             unconfirmed.clear(); // Redelivery has been turned off.
         }
@@ -113,7 +152,9 @@ public final class PopRedelivery {
             overdue.push(unconfirmed.pollFirstEntry().getValue());
         }
         for (UnconfirmedPop pop : overdue) {
-            pushBack(context, pop);
+            if (!pop.isClaimed) {
+                pushBack(context, pop);
+            }
         }
     }
 
@@ -154,7 +195,8 @@ public final class PopRedelivery {
                         arguments.update(command.buffer(i));
                     }
                 }
-                part.add(pop.nanos + " " + pop.database + " " + arguments.getValue());
+                part.add(pop.nanos + " " + pop.database + " " + arguments.getValue()
+                        + (pop.isClaimed ? " claimed" : ""));
             }
         }
 
@@ -166,7 +208,7 @@ public final class PopRedelivery {
             out.writeInt(pops.size());
             for (UnconfirmedPop pop : pops) {
                 out.writeLong(pop.nanos);
-                out.writeByte(pop.database);
+                out.writeByte(pop.database | (pop.isClaimed ? CLAIMED_BIT : 0));
                 out.writeInt(pop.pushBacks.size());
                 for (Command command : pop.pushBacks) {
                     ByteBuffer bytes = ByteBuffer.allocate(command.encodedLength());
@@ -190,8 +232,10 @@ public final class PopRedelivery {
             return;
         }
         for (int i = 0; i < count; i++) {
-            UnconfirmedPop pop = new UnconfirmedPop(in.readLong(), in.readUnsignedByte(), readCommands(in));
-            unconfirmed.put(pop.nanos, pop);
+            long nanos = in.readLong();
+            int bits = in.readUnsignedByte();
+            unconfirmed.put(
+                    nanos, new UnconfirmedPop(nanos, bits & ~CLAIMED_BIT, readCommands(in), (bits & CLAIMED_BIT) != 0));
         }
     }
 

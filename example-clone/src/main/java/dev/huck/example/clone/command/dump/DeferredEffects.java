@@ -26,6 +26,12 @@ final class DeferredEffects implements ReplicationEffects.Sink {
         effects.add(sink -> sink.skip(database, withEmptyValue, valueBytes));
     }
 
+    @Override
+    public Runnable savepoint() {
+        int size = effects.size();
+        return () -> effects.subList(size, effects.size()).clear();
+    }
+
     void sendTo(ReplicationEffects.Sink sink) {
         effects.forEach(effect -> effect.accept(sink));
     }

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,7 @@ final class EffectEncoder implements ReplicationEffects.Sink {
     private final ByteBuffer buffer = ByteBuffer.allocate(8 << 10);
     private final Consumer<ByteBuffer> output;
     private final LongConsumer gaps;
+    private final Supplier<Runnable> savepoints;
 
     private boolean isInWrite;
     private boolean isAtomic;
@@ -37,8 +39,12 @@ final class EffectEncoder implements ReplicationEffects.Sink {
     /** @param uncopied further arguments of the command, each in pieces */
     private record Effect(int database, Command command, List<List<ByteBuffer>> uncopied, long skippedBytes) {}
 
-    /** @param gaps takes the number of bytes that are left out after the output so far */
-    EffectEncoder(Consumer<ByteBuffer> output, LongConsumer gaps) {
+    /**
+     * @param gaps takes the number of bytes that are left out after the output so far
+     * @param savepoints supplies a task that takes back the output and the gaps from now on
+     */
+    EffectEncoder(Consumer<ByteBuffer> output, LongConsumer gaps, Supplier<Runnable> savepoints) {
+        this.savepoints = savepoints;
         this.output = output;
         this.gaps = gaps;
     }
@@ -72,6 +78,22 @@ final class EffectEncoder implements ReplicationEffects.Sink {
                 withEmptyValue,
                 List.of(),
                 valueBytes + Long.toString(valueBytes).length() - 1));
+    }
+
+    @Override
+    public Runnable savepoint() {
+        flush();
+        Runnable truncate = savepoints.get();
+        long effectsBefore = effects;
+        int selectedBefore = selected;
+        Effect firstBefore = first;
+        return () -> {
+            buffer.clear();
+            truncate.run();
+            effects = effectsBefore;
+            selected = selectedBefore;
+            first = firstBefore;
+        };
     }
 
     private void add(Effect effect) {

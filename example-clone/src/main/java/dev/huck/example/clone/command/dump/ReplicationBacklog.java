@@ -220,6 +220,24 @@ final class ReplicationBacklog {
         first = end;
     }
 
+    /** Returns a task that takes back what is appended or skipped from now on. It can be run until {@link #publish}. */
+    synchronized Runnable savepoint() {
+        long offset = end;
+        return () -> truncate(offset);
+    }
+
+    private synchronized void truncate(long offset) {
+        ArrayDeque<byte[]> chunks = chunks();
+        end = offset;
+        if (offset < first) {
+            skip(0);
+            return;
+        }
+        while (!chunks.isEmpty() && base + (chunks.size() - 1L) * CHUNK_BYTES >= end) {
+            chunks.removeLast();
+        }
+    }
+
     /** Lets the readers see the appended bytes, at the end of a write. */
     synchronized void publish() {
         published = end;

@@ -49,7 +49,7 @@ public final class ReplicationStream {
     }
 
     private final Database database;
-    private final EffectEncoder encoder = new EffectEncoder(this::append, this::skip);
+    private final EffectEncoder encoder = new EffectEncoder(this::append, this::skip, this::savepoint);
     private long backlogBytes = DEFAULT_BACKLOG_BYTES;
     private volatile @Nullable ReplicationBacklog backlog;
 
@@ -150,6 +150,11 @@ public final class ReplicationStream {
         if (current != null) {
             current.skip(bytes);
         }
+    }
+
+    private Runnable savepoint() {
+        ReplicationBacklog current = backlog;
+        return current == null ? () -> {} : current.savepoint();
     }
 
     private void renewIdInNewTerm(WriteContext context, ReplicationBacklog current) {

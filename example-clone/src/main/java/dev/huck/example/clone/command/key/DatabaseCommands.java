@@ -104,6 +104,14 @@ public final class DatabaseCommands {
                 && !database.settings().evicts()) {
             throw new CommandException("ERR " + ReplicatedSettings.EVICTS_COPY);
         }
+        for (int i = 0; i < command.count(); i += 2) {
+            if (command.is(i, ReplicatedSettings.REDELIVERY_CHOSEN)) {
+                throw new CommandException("ERR there is no such setting");
+            } else if (command.is(i, ReplicatedSettings.REDELIVER_AFTER)
+                    && context.version() >= CommandVersionGate.HUCK_2_VERSION) {
+                changed = changed.with(ReplicatedSettings.REDELIVERY_CHOSEN, "yes");
+            }
+        }
         database.configure(context, changed);
         reply.ok();
     }

@@ -129,7 +129,7 @@ public final class KeyspaceCommands {
 
     private void clear(WriteContext context, int number) {
         database.clear(context, number);
-        redelivery.onDatabaseFlushed(number);
+        redelivery.onDatabaseFlushed(context, number);
     }
 
     private void flush(WriteContext context, Command command, Reply reply) {

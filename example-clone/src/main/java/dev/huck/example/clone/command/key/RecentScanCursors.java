@@ -14,7 +14,18 @@ import org.jspecify.annotations.Nullable;
 public final class RecentScanCursors {
     private static final int MAX_CURSORS = 10_000;
 
-    private final Map<Long, byte[]> keys = new LinkedHashMap<>();
+    /**
+     * Where a scan resumes.
+     *
+     * @param expected the number of keys at the scan's start, less those that it has visited
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Position(byte[] key, long expected) {
+        /** Stands for the number of keys where it was not counted. */
+        static final long UNCOUNTED = Long.MAX_VALUE;
+    }
+
+    private final Map<Long, Position> keys = new LinkedHashMap<>();
     private final long maxKeyBytes;
     private long keyBytes;
 
@@ -22,20 +33,22 @@ public final class RecentScanCursors {
         this.maxKeyBytes = maxKeyBytes;
     }
 
-    byte @Nullable [] get(long cursor) {
+    @Nullable
+    Position get(long cursor) {
         return keys.get(cursor);
     }
 
-    void put(long cursor, byte[] key) {
+    void put(long cursor, Position position) {
+        byte[] key = position.key();
         if (key.length > maxKeyBytes) {
             return;
         }
-        byte[] old = keys.remove(cursor);
-        keys.put(cursor, key);
-        keyBytes += key.length - (old == null ? 0 : old.length);
-        for (Iterator<byte[]> oldest = keys.values().iterator();
+        Position old = keys.remove(cursor);
+        keys.put(cursor, position);
+        keyBytes += key.length - (old == null ? 0 : old.key().length);
+        for (Iterator<Position> oldest = keys.values().iterator();
                 keys.size() > MAX_CURSORS || keyBytes > maxKeyBytes; ) {
-            keyBytes -= oldest.next().length;
+            keyBytes -= oldest.next().key().length;
             oldest.remove();
         }
     }
@@ -59,16 +72,24 @@ public final class RecentScanCursors {
         checksum.part("scan cursors").addBytesOf(out -> write(out, true));
     }
 
-    /** Writes the last section of a snapshot, oldest cursor first. Writes nothing if there are no cursors. */
+    /**
+     * Writes the last section of a snapshot, oldest cursor first. Writes nothing if there are no cursors. The complement of a key's length says
+     * that {@link Position#expected} follows the key.
+     */
     public void write(DataOutput out, boolean hasLaterSection) throws IOException {
         if (isEmpty() && !hasLaterSection) {
             return;
         }
         out.writeInt(keys.size());
-        for (Map.Entry<Long, byte[]> cursor : keys.entrySet()) {
+        for (Map.Entry<Long, Position> cursor : keys.entrySet()) {
+            Position position = cursor.getValue();
+            boolean isCounted = position.expected() != Position.UNCOUNTED;
             out.writeLong(cursor.getKey());
-            out.writeInt(cursor.getValue().length);
-            out.write(cursor.getValue());
+            out.writeInt(isCounted ? ~position.key().length : position.key().length);
+            out.write(position.key());
+            if (isCounted) {
+                out.writeLong(position.expected());
+            }
         }
     }
 
@@ -81,13 +102,14 @@ public final class RecentScanCursors {
         }
         for (int i = 0; i < count; i++) {
             long cursor = in.readLong();
-            int length = in.readInt();
-            if (length < 0 || length > maxKeyBytes) {
+            int stored = in.readInt();
+            int length = stored < 0 ? ~stored : stored;
+            if (length > maxKeyBytes) {
                 throw new IOException("a scan cursor with a key of " + length + " bytes in the snapshot");
             }
             byte[] key = new byte[length];
             in.readFully(key);
-            put(cursor, key);
+            put(cursor, new Position(key, stored < 0 ? in.readLong() : Position.UNCOUNTED));
         }
     }
 }

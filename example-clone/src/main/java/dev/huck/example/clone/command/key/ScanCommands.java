@@ -2,6 +2,7 @@ package dev.huck.example.clone.command.key;
 
 import static dev.huck.raft.api.Arity.atLeast;
 
+import dev.huck.example.clone.command.key.RecentScanCursors.Position;
 import dev.huck.example.clone.command.set.IntegerSets;
 import dev.huck.example.clone.command.zset.ScoreCodec;
 import dev.huck.example.clone.store.CollectionFieldMap;
@@ -72,10 +73,11 @@ public final class ScanCommands {
 
     private void scan(ReadContext context, Command command, Reply reply) {
         ScanOptions options = ScanOptions.of(command, 0);
-        ScanPage page = new ScanPage(options, database.memoryGuard().newCounter());
         ScannedKeys keys = new ScannedKeys.OfDatabase(context, database);
-        byte[] from = cursors.next(context, options, keys);
-        database.visit(context, from, (key, kind) -> {
+        Position from = cursors.next(context, options, keys);
+        ScanPage page =
+                new ScanPage(options, from.expected(), database.memoryGuard().newCounter());
+        database.visit(context, from.key(), (key, kind) -> {
             if (!page.admits(key)) {
                 return false;
             }
@@ -97,18 +99,19 @@ public final class ScanCommands {
                 : ScanOptions.of(command, 1, hash != null && !CommandVersionGate.isBeforeRedis74(context));
         boolean isPacked = fields.collection() == StoredValue.NO_COLLECTION;
         ScanOptions options = isPacked ? asked.withoutPaging() : asked;
-        ScanPage page = new ScanPage(options, database.memoryGuard().newCounter());
         ScannedKeys keys = new ScannedKeys.OfCollection(fields);
+        Position from = cursors.next(context, options, keys);
+        ScanPage page =
+                new ScanPage(options, from.expected(), database.memoryGuard().newCounter());
         List<byte[]> integers = kind == StoredValue.DataType.SET ? IntegerSets.members(context, fields) : null;
         if (integers != null) {
             integers.stream().filter(options.pattern()::matches).forEach(page::add);
             page.write(context, reply, cursors, keys);
             return;
         }
-        byte[] from = cursors.next(context, options, keys);
         // Since command version 4, a small hash is not sorted, so any of its fields may match the pattern.
         boolean isSorted = hash == null || !isPacked || CommandVersionGate.isBeforeRedis74(context);
-        fields.visit(from, (field, marked, bytes, offset, length) -> {
+        fields.visit(from.key(), (field, marked, bytes, offset, length) -> {
             if (isSorted && !page.admits(field)) {
                 return false;
             }

@@ -1,5 +1,6 @@
 package dev.huck.example.clone.command.key;
 
+import dev.huck.example.clone.command.key.RecentScanCursors.Position;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.WriteContext;
@@ -20,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 public final class ScanCursors {
     private static final int MAX_REPLICATED_KEY_BYTES = 1 << 20;
     private static final int MAX_LOCAL_KEY_BYTES = 16 << 20;
-    private static final byte[] BEGINNING = {};
 
     private final CommandVersionGate versionGate;
     /** The cursors that this node has returned. */
@@ -46,16 +46,17 @@ public final class ScanCursors {
         replicated.restore(in);
     }
 
-    /** Returns and caches the cursor that resumes a scan at the given key. */
-    long remember(ReadContext context, byte[] key, ScannedKeys keys) {
+    /** Returns and caches the cursor that resumes a scan at the given position. */
+    long remember(ReadContext context, Position position, ScannedKeys keys) {
+        byte[] key = position.key();
         // A read keeps the old format as long as its cursor may reach an older node or an entry of an older version.
         boolean hasPosition = context instanceof WriteContext
                 ? !CommandVersionGate.isBeforeRedis74(context)
                 : versionGate.hasAppliedRedis74() || keys.reservedCursorBits() != 0;
         long cursor = hasPosition ? ScanCursorFormat.withPosition(key, keys) : ScanCursorFormat.hashOnly(key);
-        local.put(cursor, key);
+        local.put(cursor, position);
         if (context instanceof WriteContext write) {
-            cursorsOf(write).put(cursor, key);
+            cursorsOf(write).put(cursor, position);
         }
         return cursor;
     }
@@ -72,26 +73,31 @@ public final class ScanCursors {
         return ofOneWrite;
     }
 
-    /** Returns the key at which a scan starts or resumes. */
-    byte[] next(ReadContext context, ScanOptions options, ScannedKeys keys) {
-        byte[] found = options.cursor() == 0 ? null : find(context, options.cursor(), keys);
-        byte[] from = found == null ? BEGINNING : found;
+    /** Returns the position at which a scan starts or resumes. */
+    Position next(ReadContext context, ScanOptions options, ScannedKeys keys) {
+        long cursor = options.cursor();
+        Position cached = cursor == 0 ? null : findCached(context, cursor);
+        byte[] found = cached != null ? cached.key() : cursor == 0 ? null : search(context, cursor, keys);
         byte[] first = options.pattern().first();
-        return Arrays.compareUnsigned(from, first) < 0 ? first : from;
+        byte[] from = found == null || Arrays.compareUnsigned(found, first) < 0 ? first : found;
+        if (context instanceof WriteContext write && write.version() < CommandVersionGate.HUCK_2_VERSION) {
+            return new Position(from, Position.UNCOUNTED);
+        }
+        return new Position(
+                from, cached == null || cached.expected() == Position.UNCOUNTED ? keys.size() : cached.expected());
     }
 
-    private byte @Nullable [] find(ReadContext context, long cursor, ScannedKeys keys) {
-        byte[] cached = context instanceof WriteContext write ? cursorsOf(write).get(cursor) : findForRead(cursor);
-        if (cached != null) {
-            return cached;
-        }
+    private static byte @Nullable [] search(ReadContext context, long cursor, ScannedKeys keys) {
         return CommandVersionGate.isBeforeRedis74(context) && keys.reservedCursorBits() == 0
                 ? ScanCursorFormat.findHashOnly(cursor, keys)
                 : ScanCursorFormat.find(cursor, keys);
     }
 
-    private byte @Nullable [] findForRead(long cursor) {
-        byte[] cached = local.get(cursor);
+    private @Nullable Position findCached(ReadContext context, long cursor) {
+        if (context instanceof WriteContext write) {
+            return cursorsOf(write).get(cursor);
+        }
+        Position cached = local.get(cursor);
         return cached == null ? replicated.get(cursor) : cached;
     }
 }

@@ -210,9 +210,10 @@ public final class ListMoveAndPopCommands {
         byte[] key = blocking.findReadyKey(context, command, 0, keys, KIND);
         StoredValue value = key == null ? null : database.find(context, key);
         if (key != null && value != null) {
+            byte[] element = take(context, key, value, atLeft, 1).get(0);
             reply.array(2);
             reply.bulk(key);
-            reply.bulk(take(context, key, value, atLeft, 1).get(0));
+            reply.bulk(element);
         } else if (!blocking.tryBlock(context, command, 0, keys, KIND, timeout(command))) {
             reply.nilArray();
         }

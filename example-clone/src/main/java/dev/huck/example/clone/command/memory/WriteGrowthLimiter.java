@@ -2,8 +2,8 @@ package dev.huck.example.clone.command.memory;
 
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
+import dev.huck.example.clone.store.LimitException;
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
@@ -11,7 +11,7 @@ import dev.huck.raft.api.WriteHandler;
 /**
  * Limits how much data one script or transaction may add. The engine checks the heap only before an entry is proposed,
  * and an entry that exhausts the heap would crash every node, again on each restart. The estimated data size is the
- * same on all nodes, so all nodes stop at the same command.
+ * same on all nodes, so all nodes stop at the same command. A write that may meet a limit halfway runs within a {@link Savepoint}.
  */
 public final class WriteGrowthLimiter {
     private static final long MAX_GROWTH_BYTES = 256 << 20;
@@ -20,6 +20,8 @@ public final class WriteGrowthLimiter {
     private static final int MAX_ARGUMENT_OVERHEAD_BYTES = 128;
     /** A transaction may add the heap's size divided by this number without a check, beyond its own arguments. */
     private static final int UNCHECKED_HEAP_DIVISOR = 64;
+
+    private static final String TRANSACTION_ERROR = "EXECABORT Transaction discarded because of: ";
 
     private final Database database;
     private CommandTable commands = CommandTable.EMPTY;
@@ -62,14 +64,24 @@ public final class WriteGrowthLimiter {
                 initialDataBytes = NOT_MEASURED;
                 argumentBytes = 0;
                 database.memoryGuard().setCountsWaste(!CommandVersionGate.isBeforeRedis8(context));
-            } else if (isLimited) {
-                admit(context, command);
+            } else {
+                if (database.savepoint().isSet()) {
+                    database.savepoint().check(database.estimatedBytes());
+                }
+                if (isLimited) {
+                    admit(context, command);
+                }
             }
             boolean wasLimited = isLimited;
             isLimited = isLimited && !isLimitedByHeap(context, command);
             isInWrite = true;
             try {
-                handler.run(context, command, reply);
+                if (isNested || !needsSavepoint(context, command)) {
+                    handler.run(context, command, reply);
+                } else {
+                    String prefix = command.name().endsWith("transaction") ? TRANSACTION_ERROR : "";
+                    database.savepoint().run(handler, context, command, reply, prefix);
+                }
             } finally {
                 isInWrite = isNested;
                 isLimited = wasLimited;
@@ -78,6 +90,52 @@ public final class WriteGrowthLimiter {
                 }
             }
         };
+    }
+
+    /** Any other write checks its limits before its first change, and has a short reply. */
+    private boolean needsSavepoint(WriteContext context, Command command) {
+        return context.version() >= CommandVersionGate.HUCK_2_VERSION
+                && switch (command.name()) {
+                    case "transaction",
+                            "lean-transaction",
+                            "eval",
+                            "evalsha",
+                            "fcall",
+                            "script-as",
+                            "script-in-shard",
+                            "hgetdel",
+                            "hgetex",
+                            "xautoclaim",
+                            "xclaim",
+                            "xreadgroup" -> true;
+                    case "set" -> command.count() > 2 && hasLongValues();
+                    case "blmove",
+                            "blmpop",
+                            "blpop",
+                            "brpop",
+                            "brpoplpush",
+                            "bzmpop",
+                            "bzpopmax",
+                            "bzpopmin",
+                            "getdel",
+                            "getex",
+                            "getset",
+                            "lmove",
+                            "lmpop",
+                            "lpop",
+                            "rpop",
+                            "rpoplpush",
+                            "spop",
+                            "zmpop",
+                            "zpopmax",
+                            "zpopmin" -> hasLongValues();
+                    default -> false;
+                };
+    }
+
+    /** A buffered write may have replaced the last long value, and the nodes execute such writes at different times. */
+    private boolean hasLongValues() {
+        return database.hasLongValues() && database.estimatedBytes() > 0 && database.hasLongValues();
     }
 
     /** Whether the command is a script whose growth only the heap size limits, so that it can finish if it fits. */
@@ -92,7 +150,7 @@ public final class WriteGrowthLimiter {
         if (initialDataBytes == NOT_MEASURED) {
             initialDataBytes = dataBytes;
         } else if (dataBytes - initialDataBytes > MAX_GROWTH_BYTES && KeyEvictor.needsMemory(commands.spec(part))) {
-            throw new CommandException("ERR this script or transaction has added more than " + (MAX_GROWTH_BYTES >> 20)
+            throw new LimitException("ERR this script or transaction has added more than " + (MAX_GROWTH_BYTES >> 20)
                     + " MB of data, which is the limit; split it into several");
         }
         // The guard does not check a command that adds only a few kilobytes,

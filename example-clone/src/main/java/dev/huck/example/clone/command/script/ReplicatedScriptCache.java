@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -126,6 +127,23 @@ public final class ReplicatedScriptCache {
 
     int size() {
         return loaded.size() + evaluated.size();
+    }
+
+    long sourceBytes() {
+        return Stream.concat(loaded.values().stream(), evaluated.values().stream())
+                .mapToLong(script -> script.source().length)
+                .sum();
+    }
+
+    /** Returns a task that undoes the changes from now on. */
+    Runnable savepoint() {
+        Map<String, Script> loadedBefore = new LinkedHashMap<>(loaded);
+        Map<String, Script> evaluatedBefore = new LinkedHashMap<>(evaluated);
+        return () -> {
+            clear();
+            loaded.putAll(loadedBefore);
+            evaluated.putAll(evaluatedBefore);
+        };
     }
 
     void clear() {

@@ -46,6 +46,7 @@ public final class ScriptCommands {
     private static final String NO_SCRIPT = "NOSCRIPT No matching script. Please use EVAL.";
 
     private static final String LIBRARY_PART = "library ";
+    private static final int COPIED_BYTES_PER_SCRIPT = 48;
     private static final SharedInstances<FunctionLibrary> SHARED_LIBRARIES = new SharedInstances<>();
 
     private final Database database;
@@ -156,6 +157,14 @@ public final class ScriptCommands {
     /** Undoes {@link #forLog}. */
     public static Command asSent(Command logged) {
         return ScriptAcl.unwrap(ShardPortScripts.unwrap(logged));
+    }
+
+    /** Returns the length of all scripts and libraries. */
+    public long sourceBytes() {
+        return cache.sourceBytes()
+                + libraries.all().stream()
+                        .mapToLong(each -> each.source().length)
+                        .sum();
     }
 
     /** Returns the script-related fields of {@code INFO memory}. */
@@ -289,6 +298,16 @@ public final class ScriptCommands {
             throw new CommandException(refusal);
         }
         eviction.admitScript(mayWrite, flags.contains(ScriptShebang.ALLOW_OOM));
+    }
+
+    /** Lets a transaction's changes of the scripts and functions be undone. */
+    public void beforeCommandOfTransaction(Command command) {
+        if (command.name().equals("script") && database.savepoint().isSet()) {
+            database.savepoint().onRollBack(cache.savepoint(), (long) COPIED_BYTES_PER_SCRIPT * cache.size());
+        } else if (command.name().equals("function")) {
+            List<FunctionLibrary> before = List.copyOf(libraries.all());
+            database.savepoint().onRollBack(() -> libraries.add(before, true, true), (long) Long.BYTES * before.size());
+        }
     }
 
     /** Whether a command runs a script or a function. */

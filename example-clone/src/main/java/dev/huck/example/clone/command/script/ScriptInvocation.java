@@ -8,6 +8,7 @@ import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.CrossSlotCheck;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.KeyReporter;
+import dev.huck.example.clone.store.LimitException;
 import dev.huck.example.clone.store.Redis74Syntax;
 import dev.huck.example.clone.store.ReplicatedSettings;
 import dev.huck.raft.api.Command;
@@ -16,6 +17,7 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.internal.ReservedErrors;
 import dev.huck.raft.api.spi.ScriptEngine;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -90,7 +92,7 @@ final class ScriptInvocation implements ScriptEngine.Run {
     private final long uncheckedDataBytes;
 
     private final ReplicatedSettings settings;
-    /** Whether the script has changed data or published a message, which stopping it would not undo. */
+    /** Whether the script has changed data or published a message. */
     private boolean hasWritten;
 
     /**
@@ -156,6 +158,9 @@ final class ScriptInvocation implements ScriptEngine.Run {
         try {
             checkAndRun(command, reply);
         } catch (CommandException e) {
+            if (e instanceof LimitException) {
+                onLimit(String.valueOf(e.getMessage()));
+            }
             context.ranInScript(command, selected, e.getMessage());
             throw e;
         } finally {
@@ -216,7 +221,24 @@ final class ScriptInvocation implements ScriptEngine.Run {
     }
 
     @Override
+    public void onLimit(String error) {
+        database.savepoint().onLimit(error);
+    }
+
+    /** A client retries after an error such as {@code BUSY}, because that says that nothing was executed. */
+    @Override
+    public String errorReply(String error) {
+        boolean isMisleading = hasWritten && ReservedErrors.isRefusal(error);
+        return isMisleading && context.version() >= CommandVersionGate.HUCK_2_VERSION
+                ? ReservedErrors.escape(error)
+                : error;
+    }
+
+    @Override
     public long maxSteps() {
+        if (database.savepoint().isExceeded()) {
+            return 0;
+        }
         return hasWritten ? settings.scriptMaxSteps() : Math.min(settings.scriptMaxSteps(), MAX_STEPS_BEFORE_WRITE);
     }
 

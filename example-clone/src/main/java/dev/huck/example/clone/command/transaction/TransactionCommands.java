@@ -12,6 +12,7 @@ import dev.huck.example.clone.command.transaction.ClientTransaction.WatchedKeys;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ReadyKeys;
+import dev.huck.example.clone.store.WatchedKey;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Caller;
@@ -335,6 +336,11 @@ public final class TransactionCommands {
                 command);
     }
 
+    /** Returns the commands of a logged transaction that needs no memory; any other command by itself. */
+    public static List<Command> partsOfLean(Command command) {
+        return command.name().equals(LEAN) ? LoggedTransaction.of(command).commands : List.of(command);
+    }
+
     /** Whether a command is a logged transaction that watches no key, and has only commands of the given table. */
     public static boolean isTransactionOf(CommandTable table, Command command) {
         if (!command.name().equals(TRANSACTION) && !command.name().equals(LEAN)) {
@@ -347,8 +353,6 @@ public final class TransactionCommands {
             return false;
         }
     }
-
-    private record WatchedKey(int database, byte[] key, long since) {}
 
     /**
      * A transaction decoded from its log entry.
@@ -391,19 +395,20 @@ public final class TransactionCommands {
             throw new CommandException("EXECABORT Transaction discarded because of: " + refusal);
         }
         eviction.admitTransaction(CommandVersionGate.knownCommands(context, parts.commands));
-        for (WatchedKey watched : parts.watched) {
-            database.crossSlotCheck().onWatchedKey(watched.key);
-            if (database.isChangedAfter(watched.since, context, watched.database, watched.key)) {
-                reply.nilArray();
-                return;
-            }
+        if (!parts.watched.isEmpty() && database.isAnyChanged(context, parts.watched)) {
+            reply.nilArray();
+            return;
         }
         reply.array(parts.commands.size());
         readyKeys.inTransaction(true);
         try {
             for (Command part : parts.commands) {
                 database.keyReporter().nestedCommand(part);
+                scripts.beforeCommandOfTransaction(part);
                 run(context, part, reply, tableOf(part));
+                if (database.savepoint().isExceeded()) {
+                    return;
+                }
             }
         } finally {
             readyKeys.inTransaction(false);

@@ -167,9 +167,10 @@ public final class SortedSetPopCommands {
         int keys = command.count() - 1;
         byte[] key = blocking.findReadyKey(context, command, 0, keys, KIND);
         if (key != null) {
+            SortedSetValue.ScoredMember member = take(context, key, fromMin, 1).get(0);
             reply.array(3);
             reply.bulk(key);
-            write(context, reply, take(context, key, fromMin, 1).get(0));
+            write(context, reply, member);
         } else if (!blocking.tryBlock(context, command, 0, keys, KIND, BlockingPops.timeout(command, keys))) {
             reply.nilArray();
         }

@@ -80,7 +80,8 @@ class NewCommandScannerTest {
                         stream.write(bytes.get());
                     }
                 },
-                gap -> {});
+                gap -> {},
+                () -> () -> {});
         encoder.begin(false);
         encoder.add(0, command);
         encoder.end();

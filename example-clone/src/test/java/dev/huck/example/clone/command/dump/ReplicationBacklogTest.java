@@ -24,7 +24,8 @@ class ReplicationBacklogTest {
 
     private final Random random = new Random(1);
     private final ReplicationBacklog backlog = new ReplicationBacklog(0);
-    private final EffectEncoder encoder = new EffectEncoder(bytes -> backlog.append(bytes, SIZE), backlog::skip);
+    private final EffectEncoder encoder =
+            new EffectEncoder(bytes -> backlog.append(bytes, SIZE), backlog::skip, backlog::savepoint);
 
     private byte[] write(int length) {
         byte[] bytes = new byte[length];

@@ -20,6 +20,9 @@ public record StoredTreeItem(
     /** The time to live that is reported for an item without an expiry. */
     public static final long NO_TTL = -1;
 
+    private static final int NODE_OVERHEAD_BYTES = 256;
+    private static final int VALUE_OVERHEAD_BYTES = 64;
+
     public boolean isExpired(ReadContext context) {
         return deadline != NO_DEADLINE && context.isPast(deadline);
     }
@@ -27,6 +30,24 @@ public record StoredTreeItem(
     /** Returns the remaining seconds to live, rounded up; {@link #NO_TTL} if the item has no expiry. */
     public long ttl(long now) {
         return deadline == NO_DEADLINE ? NO_TTL : Math.max(0, (deadline - now + SECOND - 1) / SECOND);
+    }
+
+    /** Estimates the memory of an item; 0 for none. A quota limits the sum, so changing this would change a replay. */
+    static long bytes(String path, @Nullable StoredTreeItem item) {
+        if (item == null) {
+            return 0;
+        }
+        long node = NODE_OVERHEAD_BYTES + (long) path.length();
+        if (item.content instanceof TreeNodeContent.ValueSet set) {
+            return node
+                    + set.bytes()
+                    + (long) VALUE_OVERHEAD_BYTES * set.values().size();
+        } else if (item.content instanceof TreeNodeContent.ValueQueue queue) {
+            return node
+                    + queue.bytes()
+                    + (long) VALUE_OVERHEAD_BYTES * queue.values().size();
+        }
+        return node + ((TreeNodeContent.Blob) item.content).bytes().length;
     }
 
     StoredTreeItem withoutElements() {

@@ -12,6 +12,9 @@ public final class TreeChangeHistory {
     static final long MAX_BYTES = 32 << 20;
 
     private final EvictedChangeIndex evicted;
+    /** Takes the place of an evicted event, so that its values are freed. */
+    private static final TreeChangeEvent EVICTED = new TreeChangeEvent(0, "/", null, null, 0, false, 0);
+
     /** The first {@link #evictedCount} events are already evicted; they are removed from the list in bulk. */
     private List<TreeChangeEvent> events = new ArrayList<>();
 
@@ -39,8 +42,13 @@ public final class TreeChangeHistory {
         for (TreeChangeEvent event : commandEvents) {
             bytes += event.bytes();
         }
-        while (size() > commandEvents.size() && (size() > MAX_EVENTS || bytes > MAX_BYTES)) {
-            TreeChangeEvent oldest = events.get(evictedCount++);
+        evict(MAX_BYTES, commandEvents.size());
+    }
+
+    /** Evicts the oldest changes beyond a size, but leaves a number of changes. */
+    void evict(long maxBytes, int minEvents) {
+        while (size() > minEvents && (size() > MAX_EVENTS || bytes > maxBytes)) {
+            TreeChangeEvent oldest = events.set(evictedCount++, EVICTED);
             bytes -= oldest.bytes();
             evicted.add(TreePath.of(oldest.path()), oldest.id());
         }
@@ -48,6 +56,11 @@ public final class TreeChangeHistory {
             events = new ArrayList<>(events());
             evictedCount = 0;
         }
+    }
+
+    /** Estimates the memory of the events, counting each value also as the next event's old value. */
+    public long bytes() {
+        return bytes;
     }
 
     public int size() {

@@ -8,6 +8,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,6 +24,9 @@ import org.pcollections.TreePVector;
  */
 public final class TreeSnapshotCodec {
     private static final int FORMAT = 2;
+
+    /** Ends with the quota. Written only if there is one. */
+    private static final int QUOTA_FORMAT = 3;
 
     /** Has neither sessions nor evicted changes. Written while the cluster may have nodes of command version 1. */
     private static final int FIRST_FORMAT = 1;
@@ -43,13 +47,17 @@ public final class TreeSnapshotCodec {
         List<TreeChangeEvent> events = List.copyOf(tree.history().events());
         EvictedChangeIndex evicted = tree.history().evicted().copy();
         boolean isIndexSaved = tree.isIndexSaved();
+        long quota = tree.quota();
         return out -> {
-            int format = isIndexSaved || hasSessions(state, events) ? FORMAT : FIRST_FORMAT;
+            int format = quota != 0 ? QUOTA_FORMAT : isIndexSaved || hasSessions(state, events) ? FORMAT : FIRST_FORMAT;
             out.writeInt(format);
             write(state, out);
             write(events, out);
-            if (format == FORMAT) {
+            if (format >= FORMAT) {
                 evicted.write(out);
+            }
+            if (format == QUOTA_FORMAT) {
+                out.writeLong(quota);
             }
         };
     }
@@ -61,7 +69,11 @@ public final class TreeSnapshotCodec {
     public static ComparableState comparableState(TreeStore tree) {
         TreeState state = tree.state();
         List<TreeChangeEvent> events = List.copyOf(tree.history().events());
+        long quota = tree.quota();
         return checksum -> {
+            if (quota != 0) {
+                checksum.part("quota").add(Long.toString(quota));
+            }
             checksum.part("tree").addBytesOf(out -> write(state, out));
             checksum.part("changes").addBytesOf(out -> write(events, out));
         };
@@ -148,21 +160,24 @@ public final class TreeSnapshotCodec {
     /** Reads the tree's section of a snapshot into an empty tree. */
     public static void read(DataInput in, TreeStore tree) throws IOException {
         int format = in.readInt();
-        if (format != FORMAT && format != FIRST_FORMAT) {
+        if (format < FIRST_FORMAT || format > QUOTA_FORMAT) {
             throw new IOException(
-                    "the snapshot has a tree of format " + format + "; this version of the coordinator reads " + FORMAT
-                            + ": install the one that wrote it, or a newer one");
+                    "the snapshot has a tree of format " + format + "; this version of the coordinator reads "
+                            + QUOTA_FORMAT + ": install the one that wrote it, or a newer one");
         }
         long newest = in.readLong();
         NodeReader reader = new NodeReader(in);
         TreeNode root = reader.node("/");
         List<TreeChangeEvent> events = new ArrayList<>();
+        Map<String, StoredTreeItem> lastByPath = new HashMap<>();
         for (int left = reader.size(); left > 0; left--) {
+            long id = in.readLong();
+            String path = in.readUTF();
             events.add(new TreeChangeEvent(
-                    in.readLong(),
-                    in.readUTF(),
-                    reader.item(),
-                    reader.item(),
+                    id,
+                    path,
+                    shared(reader.item(), root, path, lastByPath),
+                    shared(reader.item(), root, path, lastByPath),
                     in.readLong(),
                     in.readBoolean(),
                     in.readLong()));
@@ -170,18 +185,43 @@ public final class TreeSnapshotCodec {
         if (!events.isEmpty() && events.get(events.size() - 1).id() != newest) {
             throw new IOException("the snapshot's last change is not " + newest);
         }
-        TreeState state = new TreeState(root, newest, reader.items, reader.deadlines, reader.sessionKeys);
+        TreeState state = new TreeState(root, newest, reader.items, reader.bytes, reader.deadlines, reader.sessionKeys);
         if (format == FIRST_FORMAT) {
             tree.restore(state, events);
         } else {
             tree.restore(state, events, EvictedChangeIndex.read(in));
         }
+        tree.setQuota(format == QUOTA_FORMAT ? in.readLong() : 0);
+    }
+
+    /**
+     * A change's new value is also the next change's old value, or the tree's. A snapshot has it twice, but the heap must not, or a
+     * node could fail to restart in the heap in which it ran.
+     */
+    private static @Nullable StoredTreeItem shared(
+            @Nullable StoredTreeItem item, TreeNode root, String path, Map<String, StoredTreeItem> lastByPath) {
+        if (item == null || !(item.content() instanceof TreeNodeContent.Blob blob)) {
+            return item;
+        }
+        TreeNode node = root.find(TreePath.of(path));
+        StoredTreeItem current = node == null ? null : node.item();
+        StoredTreeItem known = current != null && current.updated() == item.updated() ? current : lastByPath.get(path);
+        boolean isSame = known != null
+                && known.content() instanceof TreeNodeContent.Blob other
+                && other.type().equals(blob.type())
+                && Arrays.equals(other.bytes(), blob.bytes());
+        StoredTreeItem kept = known != null && isSame
+                ? new StoredTreeItem(known.content(), item.created(), item.updated(), item.deadline(), item.session())
+                : item;
+        lastByPath.put(path, kept);
+        return kept;
     }
 
     /** Reads nodes, and recomputes the item count and the indexes, which the snapshot does not store. */
     private static final class NodeReader {
         private final DataInput in;
         private long items;
+        private long bytes;
         private TreePSet<Deadline> deadlines = TreeState.EMPTY.deadlines();
         private SessionKeyIndex sessionKeys = SessionKeyIndex.EMPTY;
 
@@ -195,6 +235,7 @@ public final class TreeSnapshotCodec {
             StoredTreeItem item = item();
             if (item != null) {
                 items++;
+                bytes += StoredTreeItem.bytes(path, item);
                 sessionKeys = sessionKeys.move(path, null, item.session());
                 if (item.deadline() != StoredTreeItem.NO_DEADLINE) {
                     deadlines = deadlines.plus(new Deadline(item.deadline(), path));

@@ -9,11 +9,12 @@ import org.pcollections.TreePSet;
  * @param root the root node, which always exists
  * @param newest the id of the last change
  * @param items the number of nodes that have an item
+ * @param bytes the estimated memory of the items
  * @param deadlines the expiry times of all items that have one, earliest first
  * @param sessionKeys the items that belong to sessions
  */
 public record TreeState(
-        TreeNode root, long newest, long items, TreePSet<Deadline> deadlines, SessionKeyIndex sessionKeys) {
+        TreeNode root, long newest, long items, long bytes, TreePSet<Deadline> deadlines, SessionKeyIndex sessionKeys) {
 
     /**
      * The expiry time of one item.
@@ -27,7 +28,7 @@ public record TreeState(
             Comparator.comparingLong(Deadline::nanos).thenComparing(Deadline::path);
 
     static final TreeState EMPTY =
-            new TreeState(TreeNode.EMPTY_ROOT, 0, 0, TreePSet.empty(ORDER), SessionKeyIndex.EMPTY);
+            new TreeState(TreeNode.EMPTY_ROOT, 0, 0, 0, TreePSet.empty(ORDER), SessionKeyIndex.EMPTY);
 
     public long nextDeadline() {
         return deadlines.isEmpty()

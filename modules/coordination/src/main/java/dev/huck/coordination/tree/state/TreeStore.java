@@ -3,6 +3,7 @@ package dev.huck.coordination.tree.state;
 import dev.huck.coordination.feature.CommandVersions;
 import dev.huck.coordination.feature.SessionKeys;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.TimeCorrection;
 import dev.huck.raft.api.WriteContext;
@@ -24,6 +25,9 @@ public final class TreeStore implements SessionKeys {
 
     /** Whether every member is known to read snapshots that contain the {@link EvictedChangeIndex}. */
     private boolean isIndexSaved;
+
+    /** The limit of {@link TreeState#bytes}; 0 for none. */
+    private long quota;
 
     /** Volatile, because permission checks read the keys of a session on the threads of connections. */
     private volatile TreeState state = TreeState.EMPTY;
@@ -77,8 +81,28 @@ public final class TreeStore implements SessionKeys {
     public void change(WriteContext context, Command command, Reply reply, Edit edit) {
         TreeTransaction transaction = new TreeTransaction(state, context);
         transaction.removeExpired(MAX_EXPIRED_PER_BATCH);
+        long before = transaction.state().bytes();
         edit.run(transaction, command, reply);
+        long after = transaction.state().bytes();
+        if (quota != 0 && after > Math.max(quota, before)) {
+            throw new CommandException("TOOLARGE the keys of this namespace would take " + after
+                    + " bytes, and its quota is " + quota + ": delete some, or have an administrator send QUOTA SET");
+        }
         commit(transaction, context);
+    }
+
+    public long quota() {
+        return quota;
+    }
+
+    public void setQuota(long bytes) {
+        quota = bytes;
+    }
+
+    /** Evicts the oldest changes until the history takes at most this many bytes. */
+    public void trimHistory(long bytes) {
+        isIndexSaved = true;
+        history.evict(bytes, 0);
     }
 
     /** Removes expired items, up to the limit for one step. */
@@ -131,7 +155,12 @@ public final class TreeStore implements SessionKeys {
      */
     public void afterBackup(long micros) {
         state = new TreeState(
-                state.root(), Math.max(state.newest(), micros), state.items(), state.deadlines(), state.sessionKeys());
+                state.root(),
+                Math.max(state.newest(), micros),
+                state.items(),
+                state.bytes(),
+                state.deadlines(),
+                state.sessionKeys());
         history = new TreeChangeHistory(state.newest());
     }
 

@@ -29,6 +29,7 @@ public final class TreeTransaction {
     private TreeNode root;
     private long newest;
     private long items;
+    private long bytes;
     private TreePSet<Deadline> deadlines;
     private SessionKeyIndex sessionKeys;
 
@@ -37,12 +38,13 @@ public final class TreeTransaction {
         this.root = state.root();
         this.newest = state.newest();
         this.items = state.items();
+        this.bytes = state.bytes();
         this.deadlines = state.deadlines();
         this.sessionKeys = state.sessionKeys();
     }
 
     public TreeState state() {
-        return new TreeState(root, newest, items, deadlines, sessionKeys);
+        return new TreeState(root, newest, items, bytes, deadlines, sessionKeys);
     }
 
     /** Returns the change events of this transaction so far, in order. */
@@ -230,6 +232,7 @@ public final class TreeTransaction {
         sessionKeys = sessionKeys.move(
                 path, before == null ? null : before.session(), after == null ? null : after.session());
         items += (after == null ? 0 : 1) - (before == null ? 0 : 1);
+        bytes += StoredTreeItem.bytes(path, after) - StoredTreeItem.bytes(path, before);
         StoredTreeItem shown = after == null ? Objects.requireNonNull(before) : after;
         newest++;
         events.add(new TreeChangeEvent(

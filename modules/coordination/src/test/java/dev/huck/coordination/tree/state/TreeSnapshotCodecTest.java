@@ -14,6 +14,12 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -35,6 +41,38 @@ class TreeSnapshotCodecTest {
                 fake(Reply.class, version),
                 (draft, command, reply) ->
                         draft.put(TreePath.of(path), value, StoredTreeItem.NO_DEADLINE, null, false));
+    }
+
+    private static TreeStore restored(TreeStore tree) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        TreeSnapshotCodec.capture(tree).writeTo(new DataOutputStream(out));
+        TreeStore restored = new TreeStore();
+        TreeSnapshotCodec.read(new DataInputStream(new ByteArrayInputStream(out.toByteArray())), restored);
+        return restored;
+    }
+
+    @Test
+    void restoredHistoryHoldsEachValueOnce() throws IOException {
+        TreeStore tree = new TreeStore();
+        for (int bytes = 1; bytes <= 5; bytes++) {
+            put(tree, 2, "/key", bytes);
+        }
+        Set<TreeNodeContent> values = Collections.newSetFromMap(new IdentityHashMap<>());
+        restored(tree).history().events().stream()
+                .flatMap(event -> Stream.of(event.before(), event.after()))
+                .filter(Objects::nonNull)
+                .forEach(item -> values.add(item.content()));
+        assertEquals(5, values.size());
+    }
+
+    @Test
+    void quotaAndItsUseAreRestored() throws IOException {
+        TreeStore tree = new TreeStore();
+        tree.setQuota(5000);
+        put(tree, 2, "/a/b", 100);
+        TreeStore restored = restored(tree);
+        assertEquals(5000, restored.quota());
+        assertEquals(tree.state().bytes(), restored.state().bytes());
     }
 
     @ParameterizedTest

@@ -3,6 +3,7 @@ package dev.huck.raft.core.backup;
 import dev.huck.raft.api.internal.StorePath;
 import dev.huck.raft.core.platform.jvm.FileSystemDisk;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 
 /** Creates the files and folders of an archive, accessible to their owner only where the file system supports that. */
 final class ArchiveFiles {
@@ -19,6 +24,40 @@ final class ArchiveFiles {
     /** Whether a path is in a backup store, which can't append or rename, and may charge for each request. */
     static boolean isInStore(Path path) {
         return path instanceof StorePath;
+    }
+
+    /**
+     * Passes the files of a folder on, in the order of their names, while the visitor returns true. A store is asked for no more than that.
+     *
+     * @param after only files with a greater name are listed; empty for all
+     */
+    static void visit(Path folder, String after, BiPredicate<String, Path> visitor) throws IOException {
+        if (folder instanceof StorePath objects) {
+            objects.store().list(objects.key(), after, item -> visitor.test(item.name(), objects.child(item)));
+            return;
+        }
+        for (Path file : sorted(folder)) {
+            String name = String.valueOf(file.getFileName());
+            if (name.compareTo(after) > 0 && !visitor.test(name, file)) {
+                return;
+            }
+        }
+    }
+
+    /** Returns the files whose names begin with a prefix and are longer. */
+    static List<Path> withPrefix(Path folder, String prefix) throws IOException {
+        List<Path> files = new ArrayList<>();
+        visit(folder, prefix, (name, file) -> name.startsWith(prefix) && files.add(file));
+        return files;
+    }
+
+    /** Returns all files and folders within a folder. */
+    static List<Path> sorted(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.sorted().toList();
+        } catch (UncheckedIOException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     /** Creates a folder and its parents. */

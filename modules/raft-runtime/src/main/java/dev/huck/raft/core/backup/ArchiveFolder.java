@@ -7,8 +7,6 @@ import dev.huck.raft.core.platform.storage.BackupFile;
 import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,6 +35,10 @@ import java.util.stream.Stream;
 record ArchiveFolder(
         Path path, List<Backup> backups, List<ArchiveSegment> segments, long cluster, List<ArchiveProgress> progress) {
     private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})-(0\\d{18})(?:\\.backup|-([0-9a-f]{16})\\.log)");
+
+    // The first step of a listing backwards, in entries, and the growth of the further steps.
+    private static final long FIRST_STEP = 1024;
+    private static final int STEP_FACTOR = 4;
 
     /**
      * A full backup.
@@ -104,23 +106,82 @@ record ArchiveFolder(
         return list(path, ProgressFile.readAll(GroupArchive.homeOf(path)));
     }
 
+    /** Lists only the files that begin at or before an index. */
+    static ArchiveFolder listUpTo(Path path, long index) throws IOException {
+        return list(path, "", index, true, List.of());
+    }
+
+    /** Lists only the backups, which takes little memory however many segments there are. */
+    static ArchiveFolder listBackups(Path path) throws IOException {
+        return list(path, "", Long.MAX_VALUE, false, List.of());
+    }
+
+    /**
+     * Lists the newest files of a store, which may have a million: those from an index on, and earlier ones in growing steps until a test
+     * is passed. Lists a local folder whole.
+     */
+    static ArchiveFolder listBack(Path path, long cluster, long index, Sufficiency test) throws IOException {
+        if (!ArchiveFiles.isInStore(path)) {
+            return list(path);
+        }
+        ArchiveFolder listed = new ArchiveFolder(path, List.of(), List.of(), cluster, List.of());
+        long to = Long.MAX_VALUE;
+        for (long distance = FIRST_STEP; ; distance *= STEP_FACTOR) {
+            long from = Math.max(0, index - distance);
+            ArchiveFolder earlier =
+                    list(path, String.format(Locale.ROOT, "%016x-%019d", cluster, from), to, true, List.of());
+            listed = new ArchiveFolder(
+                    path,
+                    Stream.concat(earlier.backups.stream(), listed.backups.stream())
+                            .toList(),
+                    Stream.concat(earlier.segments.stream(), listed.segments.stream())
+                            .toList(),
+                    cluster,
+                    List.of());
+            if (from == 0 || test.isEnough(listed)) {
+                return listed;
+            }
+            to = from - 1;
+        }
+    }
+
+    /** Tells whether a listing reaches back far enough. */
+    @FunctionalInterface
+    interface Sufficiency {
+        boolean isEnough(ArchiveFolder listed) throws IOException;
+    }
+
+    /** Whether a file is a backup or a segment. */
+    static boolean isArchived(String name) {
+        return NAME.matcher(name).matches();
+    }
+
     private static ArchiveFolder list(Path path, List<ArchiveProgress> progress) throws IOException {
+        return list(path, "", Long.MAX_VALUE, true, progress);
+    }
+
+    /** @param lastIndex the listing ends at the first file of a later index */
+    private static ArchiveFolder list(
+            Path path, String after, long lastIndex, boolean hasSegments, List<ArchiveProgress> progress)
+            throws IOException {
         List<Backup> backups = new ArrayList<>();
         List<ArchiveSegment> segments = new ArrayList<>();
         Set<String> clusters = new HashSet<>();
-        for (Path file : sortedFiles(path)) {
-            Matcher name = NAME.matcher(String.valueOf(file.getFileName()));
-            if (name.matches()) {
-                clusters.add(name.group(1));
-                long index = Long.parseLong(name.group(2));
-                String writer = name.group(3);
-                if (writer == null) {
-                    backups.add(new Backup(file, index));
-                } else {
-                    segments.add(new ArchiveSegment(file, index, Long.parseUnsignedLong(writer, 16)));
-                }
+        ArchiveFiles.visit(path, after, (fileName, file) -> {
+            Matcher name = NAME.matcher(fileName);
+            if (!name.matches()) {
+                return true;
             }
-        }
+            clusters.add(name.group(1));
+            long index = Long.parseLong(name.group(2));
+            String writer = name.group(3);
+            if (index <= lastIndex && writer == null) {
+                backups.add(new Backup(file, index));
+            } else if (index <= lastIndex && writer != null && hasSegments) {
+                segments.add(new ArchiveSegment(file, index, Long.parseUnsignedLong(writer, 16)));
+            }
+            return index <= lastIndex;
+        });
         if (clusters.size() > 1) {
             throw new IOException(path + " has files of the clusters " + clusters + ": give each its own folder");
         }
@@ -183,14 +244,6 @@ record ArchiveFolder(
                 path + " has backups of several clusters: name one of " + String.join(", ", descriptions));
     }
 
-    static List<Path> sortedFiles(Path folder) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.sorted().toList();
-        } catch (UncheckedIOException e) {
-            throw new IOException(e.getMessage(), e);
-        }
-    }
-
     private boolean isEmpty() {
         return backups.isEmpty() && segments.isEmpty();
     }
@@ -215,6 +268,22 @@ record ArchiveFolder(
 
     Optional<Backup> newestBackup() {
         return backups.isEmpty() ? Optional.empty() : Optional.of(backups.get(backups.size() - 1));
+    }
+
+    /** Returns this listing without the files that a restore from the newest backup does not need. */
+    ArchiveFolder fromNewestBackup() {
+        Backup newest = newestBackup().orElse(null);
+        return newest == null
+                ? this
+                : new ArchiveFolder(path, List.of(newest), segmentsFrom(newest.index() + 1), cluster, progress);
+    }
+
+    /** Returns the segments that may have entries from an index on. */
+    List<ArchiveSegment> segmentsFrom(long index) {
+        Map<Long, ArchiveSegment> starts = lastSegmentsFrom(index);
+        return segments.stream()
+                .filter(each -> each.first() > index || each.equals(starts.get(each.writer())))
+                .toList();
     }
 
     /** Returns for each writer the last of its segments that begin at or before an index. */

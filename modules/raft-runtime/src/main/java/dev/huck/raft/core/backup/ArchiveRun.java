@@ -5,7 +5,6 @@ import dev.huck.raft.api.spi.LogEntry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -22,10 +21,7 @@ record ArchiveRun(long next, long resumesAt, boolean isBroken, List<DirectoryDam
     static ArchiveRun read(ArchiveFolder archive, long from, ArchiveSegment.EntryVisitor visitor) throws IOException {
         List<DirectoryDamage> damages = new ArrayList<>();
         List<ArchiveSegment> damaged = new ArrayList<>();
-        Map<Long, ArchiveSegment> starts = archive.lastSegmentsFrom(from);
-        List<ArchiveSegment> segments = archive.segments().stream()
-                .filter(each -> each.first() > from || each.equals(starts.get(each.writer())))
-                .toList();
+        List<ArchiveSegment> segments = archive.segmentsFrom(from);
         LostEntryFilter filter = new LostEntryFilter(segments, from, visitor);
         boolean isAtDamage = false;
         for (ArchiveSegment segment : segments) {

@@ -53,6 +53,7 @@ final class BackupRetention {
     /**
      * Keeps the last backup from before the retention period, all later backups, and the log after the first of them.
      *
+     * @param archive a listing with all backups
      * @param verifiedIndex the index of a backup that was just verified; 0 for none
      * @param newestAge the least time that has passed since the newest backup
      */
@@ -72,14 +73,16 @@ final class BackupRetention {
             Files.deleteIfExists(backup.file());
         }
         long oldestKept = backups.get(first).index();
-        Map<Long, ArchiveSegment> last = archive.lastSegmentsFrom(oldestKept + 1);
-        for (ArchiveSegment segment : archive.segments()) {
+        ArchiveFolder oldest = ArchiveFolder.listUpTo(archive.path(), oldestKept + 1);
+        Map<Long, ArchiveSegment> last = oldest.lastSegmentsFrom(oldestKept + 1);
+        for (ArchiveSegment segment : oldest.segments()) {
             // A writer whose log ends several backups ago has gone. If it returns, it begins another segment.
             if (segment.first() <= oldestKept
                     && (!segment.equals(last.get(segment.writer())) || endsBy(segment, oldestKept))) {
                 segment.delete();
             }
         }
+        SkipMarkers.deleteUpTo(archive.path(), oldestKept + 1);
     }
 
     /**
@@ -121,7 +124,7 @@ final class BackupRetention {
     private void deleteAbandonedTemporaries(Path folder) throws IOException {
         Set<TemporaryFile> present = new HashSet<>();
         long now = nanoTime.getAsLong();
-        for (Path file : ArchiveFolder.sortedFiles(folder)) {
+        for (Path file : ArchiveFiles.withPrefix(folder, "backup-")) {
             try {
                 if (TEMPORARY.matcher(String.valueOf(file.getFileName())).matches()) {
                     TemporaryFile seen = new TemporaryFile(file, Files.size(file));

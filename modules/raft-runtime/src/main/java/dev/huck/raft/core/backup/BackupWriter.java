@@ -8,6 +8,7 @@ import dev.huck.raft.api.internal.StorePath;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.platform.env.Disk;
 import dev.huck.raft.core.platform.jvm.ContentFile;
+import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.jvm.ReadOnlyDisk;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.platform.storage.BackupFile;
@@ -183,13 +184,12 @@ final class BackupWriter {
     }
 
     /** Copies the snapshot that this process started with. A new one might include wrong writes of a changed program. */
-    private void backUpStart(ArchiveFolder archive, long writer, @Nullable CompletableFuture<Long> requested)
-            throws IOException {
+    private void backUpStart(long writer, @Nullable CompletableFuture<Long> requested) throws IOException {
         SnapshotInfo start = snapshots.all().stream()
                 .filter(snapshot -> snapshot.position().index() == lastIndexOfEarlierProgram.getAsLong())
                 .findFirst()
                 .orElse(null);
-        List<ArchiveFolder.Backup> backups = archive.backups();
+        List<ArchiveFolder.Backup> backups = start == null ? List.of() : backupsOfLastInterval(start);
         if (start != null && backups.size() >= MAX_PROMPT_BACKUPS) {
             isRestartingOften = backups.get(backups.size() - MAX_PROMPT_BACKUPS)
                     .readHeaderIfIntact()
@@ -198,8 +198,25 @@ final class BackupWriter {
                     .isPresent();
         }
         if (precedesThisProgram()) {
-            writeOrFreeSpace(archive, writer, 0, () -> start == null ? newSnapshot(requested) : start);
+            writeOrFreeSpace(writer, 0, () -> start == null ? newSnapshot(requested) : start);
         }
+    }
+
+    /** May also return earlier backups, or only as many as can be prompt. */
+    private List<ArchiveFolder.Backup> backupsOfLastInterval(SnapshotInfo start) throws IOException {
+        long begin = start.stamp() - options.backupInterval().toNanos();
+        return ArchiveFolder.listBack(
+                        folder,
+                        cluster,
+                        start.position().index(),
+                        listed -> listed.backups().size() >= MAX_PROMPT_BACKUPS
+                                || (!listed.backups().isEmpty()
+                                        && listed.backups()
+                                                .get(0)
+                                                .readHeaderIfIntact()
+                                                .filter(oldest -> oldest.stamp() < begin)
+                                                .isPresent()))
+                .backups();
     }
 
     private boolean isTooOld(NodeStatus status) {
@@ -214,7 +231,12 @@ final class BackupWriter {
             return;
         }
         pendingSnapshot = null;
-        ArchiveFolder archive = ArchiveFolder.list(folder);
+        SeenBackup known = newestSeen;
+        ArchiveFolder archive = ArchiveFolder.listBack(
+                folder,
+                cluster,
+                known == null ? admin.status().appliedIndex() : known.index(),
+                listed -> !listed.backups().isEmpty());
         ArchiveFolder.Backup newest = archive.newestBackup().orElse(null);
         see(newest);
         NodeStatus status = admin.status();
@@ -229,11 +251,11 @@ final class BackupWriter {
         }
         boolean canCover = status.appliedIndex() >= mustCover;
         if (mustCover > 0 && canCover) {
-            writeOrFreeSpace(archive, status.storeId(), mustCover, () -> newSnapshot(requested));
+            writeOrFreeSpace(status.storeId(), mustCover, () -> newSnapshot(requested));
         } else if (newest == null || isTooOld(status) || hasOlderVersion(newest, status)) {
-            writeOrFreeSpace(archive, status.storeId(), 0, () -> newSnapshot(requested));
+            writeOrFreeSpace(status.storeId(), 0, () -> newSnapshot(requested));
         } else if (precedesThisProgram()) {
-            backUpStart(archive, status.storeId(), requested);
+            backUpStart(status.storeId(), requested);
         }
         if (canCover && pendingSnapshot == null) {
             checkedDiscontinuities = discontinuities;
@@ -248,6 +270,9 @@ final class BackupWriter {
 
     /** Returns the last index after a backup that the archive lacks; 0 if the archive has no gap there. */
     private static long endOfLastGap(ArchiveFolder archive, long backupIndex) throws IOException {
+        if (ArchiveFiles.isInStore(archive.path())) {
+            return SkipMarkers.endOfLastGap(archive, backupIndex);
+        }
         long missing = 0;
         ArchiveRun run = ArchiveRun.read(archive, backupIndex + 1, entry -> true);
         while (run.resumesAt() > 0) {
@@ -257,14 +282,16 @@ final class BackupWriter {
         return run.isBroken() ? run.next() : missing;
     }
 
-    private void writeOrFreeSpace(ArchiveFolder archive, long writer, long mustCover, SnapshotSource source)
-            throws IOException {
+    private void writeOrFreeSpace(long writer, long mustCover, SnapshotSource source) throws IOException {
         try {
             write(writer, mustCover, source);
         } catch (IOException e) {
+            if (ArchiveFiles.isInStore(folder)) {
+                throw e; // Each retry would list the whole archive, and a store is rarely full.
+            }
             try {
                 SeenBackup seen = newestSeen;
-                retention.apply(archive, 0, seen == null ? Duration.ZERO : seen.age());
+                retention.apply(ArchiveFolder.listBackups(folder), 0, seen == null ? Duration.ZERO : seen.age());
             } catch (IOException alsoFailed) {
                 e.addSuppressed(alsoFailed);
             }
@@ -294,9 +321,9 @@ final class BackupWriter {
             copy(snapshot, temporary, file);
             LOG.info("wrote the backup {}", file);
         } finally {
-            Files.deleteIfExists(temporary);
+            deleteTemporary(temporary);
         }
-        ArchiveFolder archive = ArchiveFolder.list(folder);
+        ArchiveFolder archive = ArchiveFolder.listBackups(folder);
         // A file server's times may be too coarse to tell this version from the last.
         ArchiveFolder.Backup newest =
                 archive.newestBackup().orElseThrow(() -> new NoSuchFileException(folder.toString()));
@@ -304,6 +331,20 @@ final class BackupWriter {
         initialStamp = null;
         initialAge = Duration.ZERO;
         retention.apply(archive, index, Duration.ZERO);
+    }
+
+    private void deleteTemporary(Path temporary) throws IOException {
+        try {
+            Files.deleteIfExists(temporary);
+        } catch (IOException e) {
+            if (ArchiveFiles.isInStore(folder) && Files.exists(temporary)) {
+                throw new IOException(
+                        "the store does not let this node delete its own objects. A write-once bucket can't hold the backups:"
+                                + " use one with versioning instead. " + IoErrors.describe(e),
+                        e);
+            }
+            throw e;
+        }
     }
 
     /**

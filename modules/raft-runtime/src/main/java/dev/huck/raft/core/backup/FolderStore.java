@@ -46,8 +46,7 @@ public final class FolderStore implements BackupStore, BackupStoreProvider {
     @Override
     public List<Item> list(String folder) throws IOException {
         List<Item> items = new ArrayList<>();
-        for (Path file :
-                Files.notExists(fileOf(folder)) ? List.<Path>of() : ArchiveFolder.sortedFiles(fileOf(folder))) {
+        for (Path file : Files.notExists(fileOf(folder)) ? List.<Path>of() : ArchiveFiles.sorted(fileOf(folder))) {
             find(file.toString()).ifPresent(items::add);
         }
         return items;

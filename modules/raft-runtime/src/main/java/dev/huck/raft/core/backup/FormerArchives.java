@@ -49,7 +49,7 @@ final class FormerArchives {
                     Files.deleteIfExists(archive.path().resolve(ENDED));
                 } else if (archive.isListed(directory)) {
                     Files.deleteIfExists(archive.path().resolve(ENDED));
-                    lostGroups.apply(ArchiveFolder.list(archive.path()), 0, Duration.ZERO);
+                    lostGroups.apply(ArchiveFolder.listBackups(archive.path()), 0, Duration.ZERO);
                 } else if (hasExpired(archive.path())) {
                     FileSystemDisk.deleteAll(archive.path());
                     Files.deleteIfExists(archive.root());
@@ -84,8 +84,9 @@ final class FormerArchives {
     }
 
     private static boolean hasGoodBackup(Path folder) throws IOException {
-        ArchiveFolder.Backup newest =
-                Files.exists(folder) ? ArchiveFolder.list(folder).newestBackup().orElse(null) : null;
+        ArchiveFolder.Backup newest = Files.exists(folder)
+                ? ArchiveFolder.listBackups(folder).newestBackup().orElse(null)
+                : null;
         return newest != null && newest.isIntact();
     }
 

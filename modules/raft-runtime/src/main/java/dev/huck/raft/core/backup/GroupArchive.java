@@ -59,7 +59,7 @@ record GroupArchive(Path home, String name, long id, long clusterId) {
 
     private static List<MatchResult> children(Path folder, Pattern names) throws IOException {
         List<MatchResult> found = new ArrayList<>();
-        for (Path child : Files.isDirectory(folder) ? ArchiveFolder.sortedFiles(folder) : List.<Path>of()) {
+        for (Path child : Files.isDirectory(folder) ? ArchiveFiles.sorted(folder) : List.<Path>of()) {
             Matcher name = names.matcher(String.valueOf(child.getFileName()));
             if (name.matches()) {
                 found.add(name.toMatchResult());
@@ -87,7 +87,10 @@ record GroupArchive(Path home, String name, long id, long clusterId) {
 
     /** Whether a cluster's folder is that of a group other than the default group. */
     static boolean hasReplicas(Path archive) throws IOException {
-        return !children(archive, REPLICA).isEmpty();
+        return Files.isDirectory(archive)
+                && ArchiveFiles.withPrefix(archive, "replica-").stream()
+                        .anyMatch(file -> REPLICA.matcher(String.valueOf(file.getFileName()))
+                                .matches());
     }
 
     /** Whether this is the archive of a group that a directory lists. */

@@ -44,7 +44,7 @@ record History(Path root, long cluster, long number) {
     static List<Path> folders(Path root) throws IOException {
         return !ArchiveFiles.isInStore(root) && Files.notExists(root)
                 ? List.of()
-                : ArchiveFolder.sortedFiles(root).stream()
+                : ArchiveFiles.sorted(root).stream()
                         .filter(child -> FOLDER.matcher(String.valueOf(child.getFileName()))
                                         .matches()
                                 && Files.isDirectory(child))

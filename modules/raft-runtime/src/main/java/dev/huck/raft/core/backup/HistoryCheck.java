@@ -10,7 +10,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out whether a group's log continues what its archive had when the check began. It does not if the group has lost committed
@@ -26,7 +28,12 @@ final class HistoryCheck {
 
     private static final long MIN_CONFIRMATION_DISTANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final Path folder;
+    /** The seeds of entries are random, so the last few of a batch stand for all. */
+    private static final int COMPARED_ENTRIES = 8;
+
+    /** In a store, only the files from the node's oldest snapshot on; null once the check is passed. */
+    private @Nullable ArchiveFolder listing;
+
     private final List<SnapshotInfo> backups = new ArrayList<>();
     private LogPosition end = new LogPosition(0, 0);
     private boolean isPassed;
@@ -43,9 +50,17 @@ final class HistoryCheck {
     }
 
     /** @param snapshots the node's own, which stand for the entries that it will not be given again */
-    HistoryCheck(Path folder, List<SnapshotInfo> snapshots) throws IOException {
-        this.folder = folder;
-        ArchiveFolder archive = ArchiveFolder.list(folder);
+    HistoryCheck(Path folder, long cluster, List<SnapshotInfo> snapshots) throws IOException {
+        long first = snapshots.stream()
+                .mapToLong(each -> each.position().index())
+                .min()
+                .orElse(0);
+        ArchiveFolder archive = ArchiveFolder.listBack(
+                folder,
+                cluster,
+                first,
+                listed -> !listed.lastSegmentsFrom(first).isEmpty() || hasBackupUpTo(listed, first));
+        listing = archive;
         if (!archive.segments().isEmpty()) {
             long from = archive.segments().get(archive.segments().size() - 1).first();
             ArchiveRun.read(archive, from, entry -> {
@@ -63,6 +78,15 @@ final class HistoryCheck {
         }
     }
 
+    private static boolean hasBackupUpTo(ArchiveFolder archive, long index) {
+        return !archive.backups().isEmpty() && archive.backups().get(0).index() <= index;
+    }
+
+    /** Returns the files that were there when the check began. Only until the check is passed. */
+    ArchiveFolder listing() {
+        return Objects.requireNonNull(listing);
+    }
+
     /** Whether the group's log has reached the archive's end without a difference. */
     boolean isPassed() {
         return isPassed;
@@ -71,6 +95,7 @@ final class HistoryCheck {
     /** Notes that all entries up to an index have been compared, as far as this node was given them. */
     void comparedUpTo(long index) {
         isPassed |= index >= end.index();
+        listing = isPassed ? null : listing;
     }
 
     /** Compares committed entries, in ascending order, with the archive. */
@@ -85,7 +110,8 @@ final class HistoryCheck {
         }
         long last = entries.get(entries.size() - 1).index();
         if (entries.get(0).index() <= end.index()) {
-            ArchiveRun.readAcrossGaps(ArchiveFolder.list(folder), entries.get(0).index(), archived -> {
+            long from = ArchiveFiles.isInStore(listing().path()) ? Math.min(last, end.index()) - COMPARED_ENTRIES : 0;
+            ArchiveRun.readAcrossGaps(listing(), Math.max(from, entries.get(0).index()), archived -> {
                 LogEntry own = byIndex.get(archived.index());
                 if (own != null && !isSame(own, archived)) {
                     throw differsAt(own.index());
@@ -131,11 +157,13 @@ final class HistoryCheck {
     }
 
     /** Whether all stamps up to an index are known to be below a time. On Ratis they may step back, and a snapshot has the highest. */
-    private boolean isEarlier(ArchiveFolder archive, long index, long time) throws IOException {
-        SnapshotInfo base = backups.stream()
-                .filter(backup -> backup.position().index() <= index)
-                .reduce((earlier, later) -> later)
-                .orElse(null);
+    private static boolean isEarlier(ArchiveFolder recent, long index, long time) throws IOException {
+        ArchiveFolder archive =
+                ArchiveFolder.listBack(recent.path(), recent.cluster(), index, listed -> hasBackupUpTo(listed, index));
+        SnapshotInfo base = null;
+        for (ArchiveFolder.Backup backup : archive.backups()) {
+            base = backup.index() <= index ? backup.readHeaderIfIntact().orElse(base) : base;
+        }
         if (base == null || base.stamp() >= time) {
             return false;
         }

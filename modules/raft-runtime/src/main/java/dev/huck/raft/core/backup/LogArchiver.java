@@ -132,13 +132,16 @@ final class LogArchiver {
      */
     void flush(long appliedIndex, ArchiveProgress.Confirmation confirmed, boolean mayWrite) throws IOException {
         long queued = queue.lastIndex();
+        if (appliedIndex == 0 && queued == 0) {
+            return; // A node that has just joined does not know yet which part of the archive concerns it.
+        }
         HistoryCheck history = queued > passed.index() && hasSegmentGrown() ? null : check;
         if (history == null) {
             continuesArchive = false;
             segment = null;
             check = null;
-            history = new HistoryCheck(folder, snapshots.get());
-            findEnd();
+            history = new HistoryCheck(folder, cluster, snapshots.get());
+            findEnd(history.listing());
             check = history;
         }
         if (!confirmed.equals(ArchiveProgress.Confirmation.NONE)) {
@@ -177,9 +180,8 @@ final class LogArchiver {
         }
     }
 
-    private void findEnd() throws IOException {
-        ArchiveSegment own =
-                ArchiveFolder.list(folder).lastSegmentsFrom(Long.MAX_VALUE).get(writer);
+    private void findEnd(ArchiveFolder archive) throws IOException {
+        ArchiveSegment own = archive.lastSegmentsFrom(Long.MAX_VALUE).get(writer);
         next = own == null
                 ? 1
                 : own.read(0, entry -> {
@@ -210,6 +212,9 @@ final class LogArchiver {
             while (count < unwritten.size() && unwritten.get(count).index() == first + count) {
                 count++;
             }
+            if (first != next) {
+                SkipMarkers.write(folder, first);
+            }
             boolean isRepeated = mayHaveTail;
             mayHaveTail = true;
             append(unwritten.subList(0, count));
@@ -219,10 +224,11 @@ final class LogArchiver {
             }
             if (first != next && hasWritten) {
                 LOG.warn(
-                        "this node has not archived the entries {} to {}: it has received a snapshot instead, the"
+                        "this node has not archived the entries {} to {} in {}: it has received a snapshot instead, the"
                                 + " backup folder was too slow, or they exceeded half of --memory-budget. A backup follows, unless another node has them",
                         next,
-                        first - 1);
+                        first - 1,
+                        folder);
             }
             if (first != next || !hasWritten) {
                 discontinuities.incrementAndGet();

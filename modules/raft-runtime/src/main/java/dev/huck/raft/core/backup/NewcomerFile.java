@@ -9,6 +9,7 @@ import java.util.List;
 /** The empty file {@code NEWCOMER}, which marks the subfolder of a cluster that began empty, because the first entries that show this expire. */
 final class NewcomerFile {
     private static final String NAME = "NEWCOMER";
+    private static final int MAX_ENTRIES_WITHOUT_TIME = 100;
 
     private NewcomerFile() {}
 
@@ -29,9 +30,9 @@ final class NewcomerFile {
         if (own.stream().anyMatch(folder -> Files.exists(folder.resolve(NAME)))) {
             return true;
         }
-        long birth = timeOfFirstEntry(ArchiveFolder.list(history.folder()));
+        long birth = timeOfFirstEntry(ArchiveFolder.listUpTo(history.folder(), MAX_ENTRIES_WITHOUT_TIME));
         for (Path other : birth == 0 ? List.<Path>of() : others) {
-            for (ArchiveFolder.Backup backup : ArchiveFolder.list(other).backups()) {
+            for (ArchiveFolder.Backup backup : ArchiveFolder.listBackups(other).backups()) {
                 if (backup.readHeaderIfIntact()
                         .filter(info -> info.stamp() < birth)
                         .isPresent()) {

@@ -4,7 +4,9 @@ import dev.huck.raft.api.ArchiveCoverage;
 import dev.huck.raft.api.DirectoryCheck;
 import dev.huck.raft.api.DirectoryDamage;
 import dev.huck.raft.api.DirectoryInfo;
+import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.LoggedEntry;
+import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.model.cluster.Configuration;
 import dev.huck.raft.core.model.entry.LogEntryCodec;
@@ -13,14 +15,19 @@ import dev.huck.raft.core.platform.jvm.IoErrors;
 import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Lets the offline tools inspect a folder of backups, even while nodes write to it. */
 final class OfflineArchiveInspector extends BackupInspector {
+    private static final String MENDED =
+            "missing, but a later backup covers them: only a restore to that time would fail";
+
     private final ArchiveFolder archive;
 
     OfflineArchiveInspector(ArchiveFolder archive) {
@@ -29,10 +36,15 @@ final class OfflineArchiveInspector extends BackupInspector {
     }
 
     @Override
+    public NodeDirectory newest() {
+        return new OfflineArchiveInspector(archive.fromNewestBackup());
+    }
+
+    @Override
     public DirectoryInfo info() {
         List<DirectoryDamage> damages = new ArrayList<>();
         List<DirectoryInfo.SnapshotFile> backups = new ArrayList<>();
-        DirectoryInfo.Log log = scan(damages::add, backups::add).log();
+        DirectoryInfo.Log log = scan(damages::add, gap -> {}, backups::add).log();
         return new DirectoryInfo(
                 archive.path(),
                 Optional.empty(),
@@ -46,7 +58,7 @@ final class OfflineArchiveInspector extends BackupInspector {
     @Override
     public DirectoryCheck verify(Consumer<DirectoryDamage> found) {
         long[] damages = {0};
-        Summary summary = scan(found.andThen(damage -> damages[0]++), backup -> {});
+        Summary summary = scan(found.andThen(damage -> damages[0]++), found, backup -> {});
         return new DirectoryCheck(summary.entries, summary.first, summary.last, summary.term, damages[0]);
     }
 
@@ -94,15 +106,31 @@ final class OfflineArchiveInspector extends BackupInspector {
         }
     }
 
-    /** Verifies every file, including the copies that a restore would not need. */
-    private Summary scan(Consumer<DirectoryDamage> damages, Consumer<DirectoryInfo.SnapshotFile> backups) {
+    /**
+     * Verifies every file, including the copies that a restore would not need. Skips the files that a node's retention deletes meanwhile.
+     *
+     * @param mended receives the gaps that a later backup covers
+     */
+    private Summary scan(
+            Consumer<DirectoryDamage> damages,
+            Consumer<DirectoryDamage> mended,
+            Consumer<DirectoryInfo.SnapshotFile> backups) {
         Summary summary = new Summary();
         try {
             List<SnapshotInfo> intact = new ArrayList<>();
             for (ArchiveFolder.Backup backup : archive.backups()) {
-                String name = String.valueOf(backup.file().getFileName());
-                Optional.ofNullable(check(backup.file(), name, name, damages)).ifPresent(intact::add);
+                checkUnlessDeleted(backup, damages).ifPresent(intact::add);
             }
+            long covered = intact.isEmpty()
+                    ? 0
+                    : intact.get(intact.size() - 1).position().index();
+            BiConsumer<Long, Long> gaps = (from, through) -> {
+                if (through > covered) {
+                    damages.accept(new DirectoryDamage("archive", from, through, "missing"));
+                } else if (!hasExpired(through)) {
+                    mended.accept(new DirectoryDamage("archive", from, through, MENDED));
+                }
+            };
             intact.forEach(info -> backups.accept(info.describe()));
             intact.stream().findFirst().ifPresent(summary::add);
 
@@ -111,25 +139,47 @@ final class OfflineArchiveInspector extends BackupInspector {
             }
             for (ArchiveSegment segment : archive.segments()) {
                 long next = Math.max(firstNeededIndex(), summary.last + 1);
-                if (segment.first() > next) {
-                    damages.accept(new DirectoryDamage("archive", next, segment.first() - 1, "missing"));
-                }
-                ArchiveSegment.End end = segment.read(0, summary::add);
-                summary.bytes += Files.size(segment.file());
-                if (end.isDamaged()) {
-                    damages.accept(segment.damage(end));
+                try {
+                    summary.bytes += Files.size(segment.file());
+                    if (segment.first() > next) {
+                        gaps.accept(next, segment.first() - 1);
+                    }
+                    ArchiveSegment.End end = segment.read(0, summary::add);
+                    if (end.isDamaged()) {
+                        damages.accept(segment.damage(end));
+                    }
+                } catch (NoSuchFileException deleted) {
+                    // The next segment shows whether its entries are missing.
                 }
             }
             long next = summary.last + 1;
             intact.forEach(summary::add);
             long recorded = archive.lastRecordedIndex(summary.term);
             if (recorded >= next && !intact.isEmpty()) {
-                damages.accept(new DirectoryDamage("archive", next, recorded, "missing"));
+                gaps.accept(next, recorded);
             }
         } catch (IOException e) {
             throw IoErrors.startFailed(e);
         }
         return summary;
+    }
+
+    private static Optional<SnapshotInfo> checkUnlessDeleted(
+            ArchiveFolder.Backup backup, Consumer<DirectoryDamage> damages) {
+        String name = String.valueOf(backup.file().getFileName());
+        try {
+            return Optional.ofNullable(check(backup.file(), name, name, damages));
+        } catch (HuckException e) {
+            if (Files.notExists(backup.file())) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /** Whether no backup before an entry is left. The retention deletes backups before the log that follows them. */
+    private boolean hasExpired(long index) {
+        return archive.backups().stream().noneMatch(backup -> backup.index() < index && Files.exists(backup.file()));
     }
 
     /** Returns the index after the oldest backup; no restore reads an earlier entry. */

@@ -49,7 +49,9 @@ final class ProgressFile {
     /** Reads each node's latest record of each group in a folder. Files that are not intact are skipped. */
     static List<ArchiveProgress> readAll(Path home) throws IOException {
         Map<String, ArchiveProgress> latest = new TreeMap<>();
-        for (Path file : ArchiveFolder.sortedFiles(home)) {
+        List<Path> files = new ArrayList<>();
+        ArchiveFiles.visit(home, "", (name, file) -> !ArchiveFolder.isArchived(name) && files.add(file));
+        for (Path file : files) {
             Matcher name = NAME.matcher(String.valueOf(file.getFileName()));
             for (ArchiveProgress each : name.matches() ? read(file) : List.<ArchiveProgress>of()) {
                 latest.merge(name.group(1) + " " + each.cluster(), each, BinaryOperator.maxBy(ORDER));

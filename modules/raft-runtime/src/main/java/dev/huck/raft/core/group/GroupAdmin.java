@@ -14,6 +14,8 @@ import dev.huck.raft.core.model.group.DirectoryUpdater;
 import dev.huck.raft.core.model.group.GroupDirectory;
 import dev.huck.raft.core.model.group.GroupRecord;
 import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.jvm.HeapMonitor;
+import dev.huck.raft.core.platform.jvm.ProcessUsage;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -31,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 final class GroupAdmin {
     /** The states with which {@link ClusterAdmin#peers} reports a node that can't take a replica. */
     private static final Set<String> UNAVAILABLE = Set.of("Timeout", "Invalid", "Shutdown");
+
+    private static final int MIN_FREE_FILES = 128;
 
     private static final int DRAIN_CHECK_ELECTION_TIMEOUTS = 10;
 
@@ -80,6 +84,18 @@ final class GroupAdmin {
         });
     }
 
+    /** The other nodes have about as many replicas as this one. A simulated node has neither a heap nor files of its own. */
+    private void requireResources() {
+        HeapMonitor heap = node.resources().heap();
+        if (heap != null && heap.wasFull()) {
+            throw rejected(
+                    "OOM the heap is too full for another group: drop one, delete data, or start all nodes with a larger heap (-Xmx)");
+        } else if (heap != null && ProcessUsage.freeFiles().orElse(Long.MAX_VALUE) < MIN_FREE_FILES) {
+            throw rejected(
+                    "ERR this node can't open the files of another group: drop one, or raise the limit of all nodes (ulimit -n)");
+        }
+    }
+
     /** Returns the ids of the nodes that respond now. */
     private CompletionStage<List<String>> responding() {
         return directory.onThread(directory.cluster().peers()).thenApply(peers -> {
@@ -119,6 +135,7 @@ final class GroupAdmin {
             if (node.kind(kind) == null) {
                 throw rejected(node.unknownKind(kind));
             }
+            requireResources();
             return directory
                     .onThread(node.engine().requireSupport())
                     .<Command>thenCompose(supported -> command.apply(current))

@@ -384,6 +384,12 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
         return runtime().memory.shardBytes();
     }
 
+    @Override
+    public boolean relaxesShards() {
+        GroupNode started = node;
+        return started != null && started.options().relaxedShards();
+    }
+
     /** Until the directory has the number, it is taken from the node's options. */
     @Override
     public int shardCount() {

@@ -10,6 +10,7 @@ import dev.huck.raft.api.Role;
 import dev.huck.raft.api.internal.DroppedLogLines;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.platform.jvm.ClientCounters;
+import dev.huck.raft.core.platform.jvm.HeapMonitor;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
 import dev.huck.raft.core.server.command.BuiltInCommands;
 import java.util.ArrayList;
@@ -198,7 +199,22 @@ final class MetricsCatalog {
                 return runtime.totalMemory() - runtime.freeMemory();
             }),
             gauge("heap_max_bytes", "The maximum size of the Java heap.", now -> Runtime.getRuntime()
-                    .maxMemory()));
+                    .maxMemory()),
+            new MetricDefinition(
+                    "heap_live_bytes",
+                    Metric.Type.GAUGE,
+                    "The heap in use after the last garbage collection that the node has started; 0 until half of the heap was in use.",
+                    now -> now.ofHeap(heap -> one((double) heap.liveBytes()))),
+            new MetricDefinition(
+                    "heap_limit_bytes",
+                    Metric.Type.GAUGE,
+                    "The live heap above which writes that add data are refused.",
+                    now -> now.ofHeap(heap -> one((double) heap.limitBytes()))),
+            new MetricDefinition(
+                    "memory_bytes",
+                    Metric.Type.GAUGE,
+                    "The estimated memory of this node's replicas, by group and kind.",
+                    now -> now.ofHeap(MetricSources::memory)));
 
     /** The name, type and help text of a metric, and the function that reads its samples. */
     private record MetricDefinition(
@@ -229,6 +245,19 @@ final class MetricsCatalog {
                     samples.add(sample(Map.of(label, name.substring(prefix.length())), count));
                 }
             });
+            return samples;
+        }
+
+        List<Sample> ofHeap(Function<HeapMonitor, List<Sample>> read) {
+            return host.heap() == null ? List.of() : read.apply(host.heap());
+        }
+
+        static List<Sample> memory(HeapMonitor heap) {
+            List<Sample> samples = new ArrayList<>();
+            heap.accounts()
+                    .byGroup()
+                    .forEach((group, kinds) -> kinds.forEach((kind, bytes) ->
+                            samples.add(sample(Map.of("group", group, "kind", kind), (double) bytes))));
             return samples;
         }
 

@@ -2,9 +2,11 @@ package dev.huck.raft.core.runtime;
 
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Health;
+import dev.huck.raft.api.NodeProblem;
 import dev.huck.raft.api.NodeProblem.Kind;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.platform.env.ReplicaIdentity;
+import dev.huck.raft.core.platform.jvm.HeapMonitor;
 import dev.huck.raft.core.platform.jvm.LatencyHistogram;
 import dev.huck.raft.core.platform.jvm.ProblemSources;
 import dev.huck.raft.core.platform.jvm.ProcessResources;
@@ -12,11 +14,12 @@ import dev.huck.raft.core.platform.jvm.SlowSyncDetector;
 import dev.huck.raft.core.server.apply.StateMachineRunner;
 import dev.huck.raft.core.server.machine.RestoreHold;
 import dev.huck.raft.core.server.machine.StuckCommandDetector;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Describes the problems of a node's disks, snapshots and backups for its report to the other members. */
+/** Describes the problems of a node's heap, disks, snapshots and backups for its report to the other members. */
 final class StorageProblems {
     private StorageProblems() {}
 
@@ -46,6 +49,10 @@ final class StorageProblems {
                                     + " is so full that the groups which it leads refuse writes that add data:"
                                     + " delete data, free some space, or move to a larger disk."
                             : null);
+            HeapMonitor heap = host.heap();
+            if (heap != null) {
+                problems.add(self -> heapProblems(heap, runner.appliedIndex(), self));
+            }
             problems.add(
                     Kind.RESTORED,
                     self -> runner.directory().restoreHold() == RestoreHold.Status.HELD
@@ -67,6 +74,25 @@ final class StorageProblems {
                     : "Node " + self + " can't take a snapshot of " + group + " (" + failure
                             + "), so its log grows: remove the cause, and run RAFT SNAPSHOT NOW.";
         });
+    }
+
+    /** Also measures the heap of a node that leads no group, or gets no writes. */
+    private static List<NodeProblem> heapProblems(HeapMonitor heap, long appliedIndex, String self) {
+        String advice =
+                ": MEMORY STATS shows what fills it. Delete data, or start all nodes with a larger heap (-Xmx).";
+        if (heap.isFull(appliedIndex)) {
+            return List.of(new NodeProblem(
+                    Kind.HEAP_FULL,
+                    self,
+                    "The heap of node " + self
+                            + " is so full that the groups which it leads refuse writes that add data" + advice));
+        }
+        return heap.wasLow()
+                ? List.of(new NodeProblem(
+                        Kind.HEAP_LOW,
+                        self,
+                        "The heap of node " + self + " will soon be too full for more data" + advice))
+                : List.of();
     }
 
     private static void addSlowSyncs(ProcessResources host, Supplier<LatencyHistogram> syncs, String log) {

@@ -56,7 +56,7 @@ class BackupRetentionTest {
         backUpDays(1, 12, 0);
         Path gone = archive.segment(2, 1, 35);
         List<Path> kept = List.of(archive.segment(3, 1, 45), Files.createFile(archive.folder.resolve("notes.log")));
-        for (Path file : ArchiveFolder.sortedFiles(archive.folder)) {
+        for (Path file : ArchiveFiles.sorted(archive.folder)) {
             Files.setLastModifiedTime(file, FileTime.fromMillis(fileMillis));
         }
         assertEquals(40, oldestAfterRetention(Duration.ZERO));

@@ -58,11 +58,35 @@ class StoreArchiveTest {
     @Test
     void segmentWhoseWriteHasFailedIsNeverExtended() throws IOException {
         archive(1, 0);
-        Path obstacle = Files.createFile(folder.resolve("store"));
+        Path obstacle =
+                Files.createDirectories(ArchiveFolder.segment(folder.resolve("store"), ArchiveFixture.CLUSTER, 1, 1)
+                        .file());
         assertThrows(IOException.class, () -> archive(1, 2));
         Files.delete(obstacle);
         archive(3, 4);
         assertSegments(4, 1L, 3L);
+    }
+
+    @Test
+    void gapIsFoundWithoutReadingTheLog() throws IOException {
+        archive(1, 5);
+        assertEquals(0, SkipMarkers.endOfLastGap(ArchiveFolder.list(store), 0));
+        archive(9, 12);
+        assertEquals(8, SkipMarkers.endOfLastGap(ArchiveFolder.list(store), 0));
+        assertEquals(0, SkipMarkers.endOfLastGap(ArchiveFolder.list(store), 8));
+    }
+
+    @Test
+    void listingBackStopsNearTheWantedIndex() throws IOException {
+        ArchiveFixture fixture = new ArchiveFixture(folder.resolve("store"));
+        for (long first = 1; first < 100_000; first += 1000) {
+            fixture.segment(1, first, first);
+        }
+        ArchiveFolder listed = ArchiveFolder.listBack(
+                store, ArchiveFixture.CLUSTER, 99_500, found -> found.segments().size() > 1);
+        assertEquals(
+                List.of(96_001L, 97_001L, 98_001L, 99_001L),
+                listed.segments().stream().map(ArchiveSegment::first).toList());
     }
 
     @Test

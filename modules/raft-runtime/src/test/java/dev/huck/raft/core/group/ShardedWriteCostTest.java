@@ -350,6 +350,11 @@ class ShardedWriteCostTest {
         }
 
         @Override
+        public boolean relaxesShards() {
+            return true;
+        }
+
+        @Override
         public int shardCount() {
             return 2;
         }

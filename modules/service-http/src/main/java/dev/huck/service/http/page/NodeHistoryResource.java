@@ -97,12 +97,25 @@ public final class NodeHistoryResource implements Resource {
             }
             json.writeNumberField("heap_max", MetricsHistory.gauge(metrics, "huck_heap_max_bytes"));
             json.writeNumberField("disk_free", MetricsHistory.gauge(metrics, "huck_disk_free_bytes"));
+            writeMemory(metrics, json);
             writePoints(json);
             json.writeEndObject();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return text.toString();
+    }
+
+    private static void writeMemory(List<Metric> metrics, JsonGenerator json) throws IOException {
+        json.writeArrayFieldStart("memory");
+        for (Metric.Sample sample : MetricsHistory.samples(metrics, "huck_memory_bytes")) {
+            json.writeStartObject();
+            json.writeStringField("group", sample.labels().get("group"));
+            json.writeStringField("kind", sample.labels().get("kind"));
+            json.writeNumberField("bytes", (long) sample.value());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
     }
 
     private void writePoints(JsonGenerator json) throws IOException {

@@ -4,6 +4,7 @@ import { byId, clock, duration, element, linkToPage, rate, setText, size, span }
 
 const HOUR_MILLIS = 3_600_000;
 const MIN_SHOWN_MILLIS = 60_000;
+const MAX_SHOWN_PARTS = 12;
 const WIDTH = 360;
 const HEIGHT = 100;
 
@@ -89,6 +90,18 @@ function draw(history) {
   const shown = Math.min(HOUR_MILLIS, Math.max(1, Math.ceil(oldest / MIN_SHOWN_MILLIS)) * MIN_SHOWN_MILLIS);
   setText(byId('measured'), `of ${cluster.nameAt(history.node)}${oldest < HOUR_MILLIS - MIN_SHOWN_MILLIS ? ', since it started' : ''}`);
   byId('charts').replaceChildren(...CHARTS.map((chart) => figure(chart, history, shown)));
+  showMemory(history.memory ?? []);
+}
+
+/** Lists the largest parts of the node's state. */
+function showMemory(parts) {
+  const hasGroups = parts.some((part) => part.group !== 'default');
+  const largest = [...parts].sort((one, other) => other.bytes - one.bytes).slice(0, MAX_SHOWN_PARTS);
+  byId('memory').hidden = !largest.length;
+  byId('memory').replaceChildren(
+    element('span', '', 'In the heap:'),
+    ...largest.map(({ group, kind, bytes }) => element('span', '', `${kind}${hasGroups ? ` of ${group}` : ''} ${size(bytes)}`)),
+  );
 }
 
 /** The member may be down or of an earlier release, or it may refuse a page that was not opened at a member's address. */

@@ -19,11 +19,12 @@ import dev.huck.raft.core.server.machine.OutOfMemoryWriteGuard;
 import dev.huck.raft.core.testing.ManualEventThread;
 import dev.huck.raft.core.testing.NodeTestEnvironment;
 import java.io.DataInput;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a node whose heap fills up refuses commands that need more memory, before the heap is exhausted. */
@@ -95,8 +96,7 @@ class HeapMonitorTest {
 
     private final CachingMachine cache = new CachingMachine();
 
-    @SuppressWarnings("UnnecessaryLambda") // the monitor refers to it weakly
-    private final Supplier<Machine> group = () -> cache;
+    private final MemoryAccounts.Replica group = new FakeReplica("default", cache, 0);
 
     private final FakeHeap heap = new FakeHeap();
     private final ManualEventThread thread = new ManualEventThread();
@@ -115,6 +115,19 @@ class HeapMonitorTest {
     }
 
     @Test
+    void heapIsLowBeforeItIsFullAndExhaustedAfterwards() {
+        List<String> states = new ArrayList<>();
+        for (long alive : new long[] {50, 60, 76, 70, 60, 30}) {
+            heap.alive = alive;
+            paused += 10 * SECOND;
+            applied++;
+            states.add((isFull() ? "full" : watch.wasLow() ? "low" : "fine")
+                    + (watch.wasExhausted() ? " and exhausted" : ""));
+        }
+        assertEquals(List.of("fine", "low", "full and exhausted", "full", "low", "fine"), states);
+    }
+
+    @Test
     void garbageDoesNotMakeTheHeapCountAsFull() {
         heap.alive = 20;
         heap.garbage = 70;
@@ -127,7 +140,7 @@ class HeapMonitorTest {
 
     @Test
     void longWriteIsRefusedOnlyForLiveDataThatCannotBeReclaimed() {
-        watch.add(group);
+        watch.accounts().add(group);
         heap.alive = 50;
         assertEquals(Room.ENOUGH, watch.roomFor(10));
         assertEquals(0, heap.collections);
@@ -228,7 +241,7 @@ class HeapMonitorTest {
 
     @Test
     void reclaimableMemoryIsFreedOnlyIfTheHeapWouldCountAsFull() {
-        watch.add(group);
+        watch.accounts().add(group);
         cache.cached = 20;
         heap.alive = 60;
         heap.garbage = 30;
@@ -241,7 +254,7 @@ class HeapMonitorTest {
 
     @Test
     void fullHeapKeepsReclaimableMemoryWhileThereIsRoom() {
-        watch.add(group);
+        watch.accounts().add(group);
         heap.alive = 76;
         assertTrue(isFull());
         cache.cached = 3;
@@ -256,7 +269,7 @@ class HeapMonitorTest {
 
     @Test
     void heapThatWasVeryFullAtOnceKeepsReclaimableMemoryUntilItGrows() {
-        watch.add(group);
+        watch.accounts().add(group);
         heap.alive = 87;
         assertTrue(isFull());
         cache.cached = 3;
@@ -271,7 +284,7 @@ class HeapMonitorTest {
 
     @Test
     void reclaimableMemoryIsFreedDuringALongEntry() {
-        watch.add(group);
+        watch.accounts().add(group);
         cache.cached = 1;
         heap.alive = 45;
         watch.watchReclaimableMemory();
@@ -286,7 +299,7 @@ class HeapMonitorTest {
 
     @Test
     void reclaimableMemoryIsFreedBeforeAConcurrentCollectionRefusesWrites() {
-        watch.add(group);
+        watch.accounts().add(group);
         heap.isConcurrent = true;
         cache.cached = 20;
         heap.alive = 80;
@@ -423,7 +436,7 @@ class HeapMonitorTest {
 
     private RaftNode open(boolean declaresFlags) throws InterruptedException {
         RaftNode node = openWithFreeHeap(declaresFlags);
-        heap.alive = 80;
+        heap.alive = 70;
         if (declaresFlags) {
             await(() -> !ask(node, "put").equals(OK));
         }
@@ -441,6 +454,19 @@ class HeapMonitorTest {
             assertEquals(OK, ask(node, "box", "empty"));
             heap.alive = 50;
             await(() -> ask(node, "remove").equals(OK) && ask(node, "put").equals(OK));
+        }
+    }
+
+    @Test
+    void fullerHeapRefusesWritesWithoutFlagsUntilTheOperatorAdmitsThem() throws Exception {
+        try (RaftNode node = openWithFreeHeap(false)) {
+            heap.alive = 80;
+            await(() -> isError("OOM the heap is full, and this command is not known", ask(node, "remove")));
+            assertEquals(OK, ask(node, "look"));
+
+            assertEquals(OK, ask(node, "config", "set", "admit-when-full", "remove"));
+            assertEquals(OK, ask(node, "remove"));
+            assertTrue(isError("OOM ", ask(node, "put")));
         }
     }
 

@@ -38,6 +38,8 @@ public final class ExactlyOneReplyGuard implements Reply {
     static final String NO_MEMORY =
             "NOREPLY done, but this node has no memory for the reply now: ask for less at once, or raise --memory-budget";
 
+    private static final int BYTES_PER_ELEMENT = 64;
+
     private static final long OK_HASH = DeterministicHash.mix(DeterministicHash.mix(0, SIMPLE), "OK");
     private static final long OK_ALTERNATE_HASH = DeterministicHash.mix(0, 1);
 
@@ -47,6 +49,9 @@ public final class ExactlyOneReplyGuard implements Reply {
     private int mark;
     /** The number of elements that are still missing from the current reply. */
     private long missingElements;
+
+    /** See {@link dev.huck.raft.api.WriteContext#replyBytes}. */
+    private long replyBytes;
 
     /** Whether the command is a read, whose result no other node compares. */
     private boolean isRead;
@@ -110,6 +115,7 @@ public final class ExactlyOneReplyGuard implements Reply {
      */
     public void begin(@Nullable ReplySink to) {
         sink = to;
+        replyBytes = 0;
         isRead = false;
         lastError = null;
         author = null;
@@ -151,6 +157,20 @@ public final class ExactlyOneReplyGuard implements Reply {
     /** Returns the last error in the current reply; null if there is none. */
     public @Nullable String lastError() {
         return lastError;
+    }
+
+    /** See {@link dev.huck.raft.api.WriteContext#replyBytes}. */
+    public long replyBytes() {
+        return replyBytes;
+    }
+
+    /** Gives the reply another receiver, if it has one. What has been written so far is discarded. */
+    public void redirect(ReplySink to) {
+        if (sink != null) {
+            rewind();
+            sink = to;
+            mark = to.mark();
+        }
     }
 
     /** Whether the reply has a receiver. */
@@ -400,6 +420,7 @@ public final class ExactlyOneReplyGuard implements Reply {
     }
 
     private void count(byte[] bytes, int offset, int length) {
+        replyBytes += length;
         if (settled) {
             replied = DeterministicHash.mix(DeterministicHash.mix(replied, BULK), bytes, offset, length);
         } else {
@@ -498,6 +519,7 @@ public final class ExactlyOneReplyGuard implements Reply {
     }
 
     private void mixIntoHash(int kind, String text) {
+        replyBytes += text.length();
         if (settled) {
             replied = DeterministicHash.mix(DeterministicHash.mix(replied, kind), text);
         } else {
@@ -510,6 +532,7 @@ public final class ExactlyOneReplyGuard implements Reply {
      * inlined.
      */
     private void write(long elements, Consumer<ReplySink> call) {
+        replyBytes += BYTES_PER_ELEMENT;
         ReplySink to = sink;
         if (to == null || sinkFailure != null || isTooLong) {
             return;

@@ -23,6 +23,7 @@ public final class RecordedReply implements ReplySink {
     private final long maxBytes;
     private long bytes;
     private boolean tooLong;
+    private boolean isPrepaid;
 
     /** @param maxBytes the maximum {@link #cost} */
     public RecordedReply(long maxBytes) {
@@ -31,7 +32,12 @@ public final class RecordedReply implements ReplySink {
 
     /** Returns the reply's approximate memory use, beyond the overhead that its operation already counts. */
     public long cost() {
-        return Math.max(0, bytes + BYTES_PER_CALL * calls.size() - PREPAID_BYTES);
+        return isPrepaid ? 0 : Math.max(0, bytes + BYTES_PER_CALL * calls.size() - PREPAID_BYTES);
+    }
+
+    /** Makes the {@link #cost} 0, because another limit bounds this reply's memory. */
+    public void markPrepaid() {
+        isPrepaid = true;
     }
 
     /** Whether the reply was dropped because it was too long. */

@@ -16,6 +16,9 @@ public interface GroupLocator {
     /** Returns the number of shards; 0 for none. */
     int shardCount();
 
+    /** See {@link dev.huck.raft.api.Options#relaxedShards}. */
+    boolean relaxesShards();
+
     /** Returns the size of the data in this node's replicas of shards. */
     long shardBytes();
 

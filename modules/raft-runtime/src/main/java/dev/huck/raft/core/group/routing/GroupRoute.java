@@ -508,6 +508,12 @@ public final class GroupRoute {
                     if (each.isAnswer()) {
                         answer(each);
                         hasAnswer = true;
+                    } else if (each.type() == RecordedOutput.Type.DELIVERY_CHECK
+                            && mayBeBlocked
+                            && !hasAnswer
+                            && output.backpressure.isPaused()) {
+                        output.disconnect(); // The replica asks whether the client is alive, which this node can't
+                        // tell.
                     } else {
                         push(each, source);
                     }

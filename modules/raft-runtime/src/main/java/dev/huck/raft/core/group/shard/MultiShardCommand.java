@@ -32,8 +32,12 @@ import java.util.stream.IntStream;
  * @param isWrite whether a part that succeeds has an effect, so that a partial failure has an unknown outcome
  */
 record MultiShardCommand(ShardRoutes routes, RoutedCommand request, Command command, boolean isWrite) {
-    /** Sends each shard its own keys, with their values. */
-    void split(CommandTips tips) {
+    /**
+     * Sends each shard its own keys, with their values.
+     *
+     * @param mayBeTorn whether the keys may belong to several shards
+     */
+    void split(CommandTips tips, boolean mayBeTorn) {
         if (command.count() % tips.keyStep() != 0) {
             throw CommandException.wrongNumberOfArguments(command);
         }
@@ -46,14 +50,21 @@ record MultiShardCommand(ShardRoutes routes, RoutedCommand request, Command comm
             IntStream.range(key, key + tips.keyStep()).mapToObj(command::bytes).forEach(own::add);
         }
         List<Integer> shards = List.copyOf(arguments.keySet());
+        if (shards.size() > 1 && !mayBeTorn) {
+            throw new CommandException(
+                    "CROSSSLOT the keys belong to several shards, so other clients could see half of this write:"
+                            + " give the keys one {hash tag}, write them one by one, or start the nodes with --relaxed-shards");
+        }
         List<List<byte[]>> parts = List.copyOf(arguments.values());
         Function<List<Result>, Result> merge = results -> tips.response() == ResponsePolicy.DEFAULT
                 ? inOrderOfKeys(shardOfKey, shards, results)
                 : merge(tips.response(), results);
-        gather(
-                routes.routes(shards),
-                part -> Command.of(command.name(), parts.get(part).toArray()),
-                replies -> answer(replies, merge));
+        routes.inOrder(
+                shards.size() == 1 ? routes.route(shards.get(0)) : null,
+                () -> gather(
+                        routes.routes(shards),
+                        part -> Command.of(command.name(), parts.get(part).toArray()),
+                        replies -> answer(replies, merge)));
     }
 
     private static Result inOrderOfKeys(List<Integer> shardOfKey, List<Integer> shards, List<Result> results) {

@@ -31,8 +31,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes the commands of a client that has selected no group, in a cluster with shards. Commands take effect in order within a
- * shard. Messages and changes of shared state also follow all earlier commands. Guarded by the router's lock.
+ * Routes the commands of a client that has selected no group, in a cluster with shards. A command waits for the client's earlier
+ * commands in other shards, so all take effect in order. Guarded by the router's lock.
  */
 public final class ShardRouter {
     private static final Command PING = Command.of("ping");
@@ -129,7 +129,12 @@ public final class ShardRouter {
         CommandTips tips = home.machine().commands().tips(command.name());
         if (slot == CommandSlots.SEVERAL && !routes.isClusterPort && tips.request() == RequestPolicy.MULTI_SHARD) {
             home.calls().monitor(resolved, 0);
-            new MultiShardCommand(routes, request, command, spec.flags().contains("write")).split(tips);
+            boolean isWrite = spec.flags().contains("write");
+            // A write whose keys come with values stores them; any other deletes.
+            new MultiShardCommand(routes, request, command, isWrite)
+                    .split(
+                            tips,
+                            !isWrite || tips.keyStep() == 1 || context.locator().relaxesShards());
         } else if (tips.transaction() == TransactionRole.WATCH && redirect(slot, spec) == null) {
             home.calls().monitor(resolved, 0);
             transaction.watch(request, slot);
@@ -137,23 +142,26 @@ public final class ShardRouter {
             requireOneSlot(slot, spec, command);
             home.calls().monitor(resolved, 0);
             int shard = routes.shardOf(slot);
-            scripts.supply(scripts.scriptsOf(command), shard, request);
-            if (spec.flags().contains("blocking")) {
-                sendBlocking(routes.route(shard), request, command);
-            } else {
+            GroupRoute route = routes.route(shard);
+            List<? extends CachedScript> named = scripts.scriptsOf(command);
+            boolean mayBlock = spec.flags().contains("blocking");
+            Command query = mayBlock ? sharding().positionQuery(command) : null;
+            if (!mayBlock) {
                 request.markExpectedSoon();
-                routes.send(routes.route(shard), request);
             }
+            routes.inOrder(route, () -> {
+                scripts.supply(named, shard, request);
+                if (query == null) {
+                    routes.send(route, request);
+                } else {
+                    sendWithPositions(route, request, command, query);
+                }
+            });
         }
     }
 
     /** Resolves a position such as the {@code $} of {@code XREAD} first, so that a resent command misses no entry. */
-    private void sendBlocking(GroupRoute route, RoutedCommand request, Command command) {
-        Command query = sharding().positionQuery(command);
-        if (query == null) {
-            routes.send(route, request);
-            return;
-        }
+    private void sendWithPositions(GroupRoute route, RoutedCommand request, Command command, Command query) {
         routes.gate.close();
         routes.send(route, request.query(query, reply -> {
             Result positions = reply.decode();
@@ -195,13 +203,23 @@ public final class ShardRouter {
 
     private void routeToShards(RoutedCommand request, Command command, CommandTips tips, boolean isWrite) {
         if (tips.request() == RequestPolicy.CURSOR) {
-            new ShardScan(routes, request, command).start();
+            routes.inOrder(null, () -> startScan(request, command));
             return;
         }
         List<Integer> shards = routes.covered();
         List<? extends CachedScript> named = scripts.scriptsOf(command);
-        shards.forEach(shard -> scripts.supply(named, shard, request));
-        new MultiShardCommand(routes, request, command, isWrite).send(routes.routes(shards), tips.response());
+        routes.inOrder(shards.size() == 1 ? routes.route(shards.get(0)) : null, () -> {
+            shards.forEach(shard -> scripts.supply(named, shard, request));
+            new MultiShardCommand(routes, request, command, isWrite).send(routes.routes(shards), tips.response());
+        });
+    }
+
+    private void startScan(RoutedCommand request, Command command) {
+        try {
+            new ShardScan(routes, request, command).start();
+        } catch (CommandException e) {
+            request.fail(ApplicationErrors.message(e));
+        }
     }
 
     private void routeInTransaction(RoutedCommand request, ResolvedCommand resolved) {
@@ -338,13 +356,16 @@ public final class ShardRouter {
         // A command without keys goes to the same shard from every node, so that the shard recognizes a repetition.
         int shard = HashSlot.shardOf(Math.max(slot, 0), routes.count());
         Command skip = sessionGaps.skipBefore(SessionTag.parse(command), shard);
-        if (skip != null) {
-            routes.sendUnseen(routes.route(shard), request, skip);
-        }
-        if (spec != null && spec.arity().accepts(carried.count())) {
-            scripts.supply(scripts.scriptsOf(carried), shard, request);
-        }
-        routes.send(routes.route(shard), request);
+        List<? extends CachedScript> named =
+                spec != null && spec.arity().accepts(carried.count()) ? scripts.scriptsOf(carried) : List.of();
+        GroupRoute route = routes.route(shard);
+        routes.inOrder(route, () -> {
+            if (skip != null) {
+                routes.sendUnseen(route, request, skip);
+            }
+            scripts.supply(named, shard, request);
+            routes.send(route, request);
+        });
     }
 
     /** Runs a command in the default group after all earlier commands. The receiver of the reply opens the gate. */

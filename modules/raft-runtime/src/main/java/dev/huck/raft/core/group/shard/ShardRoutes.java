@@ -40,6 +40,10 @@ public final class ShardRoutes {
     private final Runnable onAnswered = this::answered;
     private @Nullable RedisClusterNode clusterNode;
     private int unanswered;
+
+    /** The route of all unanswered commands; null if they have several. */
+    private @Nullable GroupRoute onlyRoute;
+
     private long splitWrites;
     private @Nullable Runnable whenAnswered;
 
@@ -141,7 +145,7 @@ public final class ShardRoutes {
 
     /** Sends a command for which {@link #afterEarlierCommands} waits. */
     public void send(GroupRoute route, RoutedCommand request) {
-        unanswered++;
+        onlyRoute = unanswered++ == 0 || route.equals(onlyRoute) ? route : null;
         request.afterAnswer(onAnswered);
         route.add(request);
     }
@@ -166,6 +170,19 @@ public final class ShardRoutes {
         } else {
             gate.close();
             whenAnswered = task;
+        }
+    }
+
+    /**
+     * Runs a task that sends a command once that can't overtake an earlier command. A route keeps the order of its own commands.
+     *
+     * @param route null for a command that goes to several shards
+     */
+    void inOrder(@Nullable GroupRoute route, Runnable task) {
+        if ((route != null && route.equals(onlyRoute)) || locator.relaxesShards()) {
+            task.run();
+        } else {
+            afterEarlierCommands(task);
         }
     }
 

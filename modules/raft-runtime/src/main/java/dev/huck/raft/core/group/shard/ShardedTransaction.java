@@ -61,10 +61,12 @@ final class ShardedTransaction {
         }
         GroupRoute route = routes.routeOf(slot);
         watched = route;
-        routes.send(route, request.answering(reply -> {
-            hasWatchFailed |= route.equals(watched) && reply.errorMessage() != null;
-            request.answer(reply);
-        }));
+        routes.inOrder(
+                route,
+                () -> routes.send(route, request.answering(reply -> {
+                    hasWatchFailed |= route.equals(watched) && reply.errorMessage() != null;
+                    request.answer(reply);
+                })));
     }
 
     /** Forgets the queued commands and the watched keys. The default group's channel is told separately. */
@@ -124,7 +126,8 @@ final class ShardedTransaction {
         routes.gate.close();
         routes.home.add(request.operating(
                 handler -> handler.caller().attach(null),
-                ended -> routes.gate.open(() -> run(transaction, request.waitingSince(routes.context.now())))));
+                ended -> routes.gate.open(() ->
+                        routes.inOrder(null, () -> run(transaction, request.waitingSince(routes.context.now()))))));
     }
 
     private void run(QueuedCommands transaction, RoutedCommand exec) {

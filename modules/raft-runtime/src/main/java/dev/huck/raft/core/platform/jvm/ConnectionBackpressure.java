@@ -107,6 +107,11 @@ public final class ConnectionBackpressure {
         return bytes <= budget.room();
     }
 
+    /** Whether the connection is not read because of its load, so that this node can't notice if the client leaves. */
+    public boolean isPaused() {
+        return paused.get();
+    }
+
     /** Stops reading from the connection while it has too many commands or bytes in progress. */
     public void pauseIfFull() {
         if ((outstanding.get() < MAX_OPERATIONS && reservedBytes.get() < budget.connectionLimit()) || paused.get()) {

@@ -1,16 +1,12 @@
 package dev.huck.raft.core.platform.jvm;
 
-import dev.huck.raft.api.Machine;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.env.HeapMeter;
 import dev.huck.raft.core.platform.logging.EngineLogger;
-import java.util.Collections;
 import java.util.Set;
-import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
@@ -19,7 +15,8 @@ import org.slf4j.Logger;
  * next collection waits long enough to keep the cost small, unless usage is too high to wait. While writes are refused,
  * further collections check whether memory is free again.
  *
- * <p>Before the heap counts as full, the state machines give up their {@linkplain Machine#reclaimableBytes reclaimable memory}.
+ * <p>Before the heap counts as full, the state machines give up their histories and their
+ * {@linkplain dev.huck.raft.api.Machine#reclaimableBytes reclaimable memory}.
  *
  * <p>The rest of the heap is left for a node's other needs: commands and replies in progress, entries being sent to
  * peers, and startup, which reads a snapshot and the log after it.
@@ -45,7 +42,12 @@ public final class HeapMonitor {
     /** The same for a concurrent collection, which takes longer but stops no client. */
     private static final int CONCURRENT_GC_INTERVAL_FACTOR = 3;
 
+    private static final int LOW_PERCENT = 55;
     private static final int FULL_PERCENT = 68;
+    private static final int EXHAUSTED_PERCENT = 72;
+
+    /** A heap that is not known to be low is measured for that at most this often. */
+    private static final long LOW_CHECK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** Above this usage, writes are refused without waiting for the result of a concurrent collection. */
     private static final int URGENT_PERCENT = 88;
@@ -80,8 +82,7 @@ public final class HeapMonitor {
     /** The usage that the copies of a long write may reach. */
     private static final int LONG_WRITE_PEAK_PERCENT = 90;
 
-    /** The keys are weak, so that a stopped group needs no call. */
-    private final Set<Supplier<Machine>> groups = Collections.newSetFromMap(new WeakHashMap<>());
+    private final MemoryAccounts accounts = new MemoryAccounts();
 
     private final HeapMeter heap;
     private final EventThread gcThread;
@@ -89,6 +90,9 @@ public final class HeapMonitor {
     private final long longWriteBytes;
 
     private volatile boolean full;
+    private volatile boolean isExhausted;
+    private volatile long liveBytes;
+    private volatile Set<String> admittedCommands = Set.of();
     private volatile boolean isUrgent;
     private volatile boolean collecting;
     private volatile boolean hasReclaimed;
@@ -126,9 +130,42 @@ public final class HeapMonitor {
         this.usageExpiresAt = collectedAt;
     }
 
-    /** Adds a group whose reclaimable memory this monitor may free, for as long as the caller keeps the supplier. Thread-safe. */
-    public synchronized void add(Supplier<Machine> group) {
-        groups.add(group);
+    public MemoryAccounts accounts() {
+        return accounts;
+    }
+
+    /** Returns the usage after the last garbage collection that this monitor has started; 0 before the first. Thread-safe. */
+    public long liveBytes() {
+        return liveBytes;
+    }
+
+    /** Returns the usage above which the heap is full. Thread-safe. */
+    public long limitBytes() {
+        return heap.max() / 100 * FULL_PERCENT;
+    }
+
+    /** Whether the heap was full, or nearly so, after the last garbage collection. Thread-safe. */
+    public boolean wasLow() {
+        return liveBytes > heap.max() / 100 * LOW_PERCENT;
+    }
+
+    /** Whether the heap has kept growing since it was full, so that only writes that free memory are safe. Thread-safe. */
+    public boolean wasExhausted() {
+        return isExhausted || isUrgent;
+    }
+
+    /** Returns the names of the commands that an operator has admitted while the heap is full. Thread-safe. */
+    public Set<String> admittedCommands() {
+        return admittedCommands;
+    }
+
+    public void admit(Set<String> commands) {
+        admittedCommands = Set.copyOf(commands);
+    }
+
+    /** Keeps the histories of all replicas within their budget. Thread-safe. */
+    public void limitHistories() {
+        accounts.limitHistories(heap.max(), wasLow());
     }
 
     /** Whether the heap was full after the last garbage collection, or is too full to wait for the running one. Thread-safe. */
@@ -148,15 +185,26 @@ public final class HeapMonitor {
         }
         long interval = gcIntervalAfter(lastGcNanos);
         long since = clock.getAsLong() - collectedAt;
+        long recheck = Math.max(applied != collectedIndex ? BUSY_RECHECK_NANOS : IDLE_RECHECK_NANOS, interval);
         boolean due = full
-                ? since > Math.max(applied != collectedIndex ? BUSY_RECHECK_NANOS : IDLE_RECHECK_NANOS, interval)
-                : heap.used() > heap.max() / 100 * (since >= interval ? 75 : 80);
+                ? since > recheck || (!isExhausted && applied != collectedIndex && isAbove(78))
+                : isAbove(since >= interval ? 75 : 80)
+                        || (since > Math.max(LOW_CHECK_NANOS, interval) && mayHaveCrossedLow(since));
         if (due) {
             collecting = true;
             collectedIndex = applied;
             gcThread.execute(this::collect);
         }
         return full;
+    }
+
+    /** A heap that is low is measured rarely, because it may stay so for months. */
+    private boolean mayHaveCrossedLow(long nanosSinceCollection) {
+        if (!wasLow()) {
+            return isAbove(LOW_PERCENT + 3);
+        }
+        return !isAbove(LOW_PERCENT)
+                || nanosSinceCollection > Math.max(IDLE_RECHECK_NANOS, 10 * gcIntervalAfter(lastGcNanos));
     }
 
     /** Whether a write of this length could exhaust a heap that does not count as full. Thread-safe. */
@@ -198,7 +246,7 @@ public final class HeapMonitor {
     /** Returns whether the usage has fallen to the limit. */
     private boolean collectForLongWrite(long limit) {
         long began = clock.getAsLong();
-        long used = collectDownTo(limit, this::reclaimInAllGroups);
+        long used = collectDownTo(limit, accounts::reclaimMemory);
         long now = clock.getAsLong();
         usedAfterLongWriteGc = used;
         usageExpiresAt = now + IDLE_RECHECK_NANOS;
@@ -235,10 +283,10 @@ public final class HeapMonitor {
                 heap.collect();
             }
             if (isAbove(reclaimPercent)) {
-                reclaimInAllGroups();
+                accounts.reclaimMemory();
             }
         }
-        isWatching = reclaimableBytes() > 0;
+        isWatching = accounts.reclaimableBytes() > 0;
         if (isWatching) {
             gcThread.schedule(WATCH_INTERVAL_NANOS, this::watch);
         }
@@ -255,21 +303,13 @@ public final class HeapMonitor {
         return heap.used() > heap.max() / 100 * percent;
     }
 
-    private synchronized long reclaimableBytes() {
-        return groups.stream().mapToLong(each -> each.get().reclaimableBytes()).sum();
-    }
-
     private boolean hasReclaimableMemory() {
-        return reclaimableBytes() > heap.max() / MIN_RECLAIMED_DIVISOR;
+        return accounts.reclaimableBytes() > heap.max() / MIN_RECLAIMED_DIVISOR;
     }
 
     private synchronized void reclaim() {
         hasReclaimed = true;
-        reclaimInAllGroups();
-    }
-
-    private synchronized void reclaimInAllGroups() {
-        groups.forEach(each -> each.get().reclaimMemory());
+        accounts.reclaimMemory();
     }
 
     /** Collects garbage, reclaims memory while the usage exceeds the limit, and returns the usage. */
@@ -287,7 +327,7 @@ public final class HeapMonitor {
 
     private void collect() {
         long began = clock.getAsLong();
-        long liveBytes = collectDownTo(heap.max() / 100 * reclaimPercent, this::reclaim);
+        liveBytes = collectDownTo(heap.max() / 100 * reclaimPercent, this::reclaim);
         long maxBytes = heap.max();
         boolean now = liveBytes > maxBytes / 100 * (full ? 65 : FULL_PERCENT);
         if (now != full) {
@@ -304,7 +344,9 @@ public final class HeapMonitor {
                 LOG.info("the heap has free memory again: {} MiB of {} are in use", liveBytes >> 20, maxBytes >> 20);
             }
         }
+        isExhausted = now && liveBytes > maxBytes / 100 * EXHAUSTED_PERCENT;
         onCollected(now, began);
+        limitHistories();
     }
 
     private synchronized void onCollected(boolean isFull, long began) {

@@ -45,6 +45,15 @@ public final class ProcessUsage {
         return bytes("meminfo", "MemTotal");
     }
 
+    /** Returns how many more files the process may open. */
+    public static OptionalLong freeFiles() {
+        Matcher limit = Pattern.compile("Max open files\\s+(\\d+)").matcher(read("self/limits"));
+        String[] open = Path.of("/proc/self/fd").toFile().list();
+        return limit.find() && open != null
+                ? OptionalLong.of(Long.parseLong(limit.group(1)) - open.length)
+                : OptionalLong.empty();
+    }
+
     /** Returns the sum of the highest usages of the heap's pools. */
     public static long peakHeapBytes() {
         return ManagementFactory.getMemoryPoolMXBeans().stream()

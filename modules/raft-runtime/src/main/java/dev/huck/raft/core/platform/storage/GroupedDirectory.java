@@ -65,6 +65,13 @@ public final class GroupedDirectory implements NodeDirectory {
     }
 
     @Override
+    public NodeDirectory newest() {
+        SortedMap<String, Supplier<NodeDirectory>> views = new TreeMap<>();
+        groups.keySet().forEach(label -> views.put(label, () -> group(label).newest()));
+        return new GroupedDirectory(home.newest(), views, missing, coverage, notes);
+    }
+
+    @Override
     public List<String> groups() {
         return List.copyOf(groups.keySet());
     }

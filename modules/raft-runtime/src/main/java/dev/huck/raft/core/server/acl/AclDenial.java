@@ -16,11 +16,11 @@ public record AclDenial(Reason reason, String object, int argumentIndex) {
     public enum Reason {
         COMMAND("run the '%s' command", "run the '%s' command"),
         GROUP("access the '%s' group", "access the '%s' group"),
-        KEY("access one of the keys used as arguments", "access the '%s' key"),
+        KEY("access a key", "access the '%s' key"),
         KEY_PREFIX(
                 "access all keys that begin with '%s', which needs a pattern such as ~%s*",
                 "access all keys that begin with '%s'"),
-        CHANNEL("access one of the channels used as arguments", "access the '%s' channel"),
+        CHANNEL("access a channel", "access the '%s' channel"),
         /** A wrong password or an unknown user. */
         AUTH("log in", "log in");
 
@@ -45,12 +45,14 @@ public record AclDenial(Reason reason, String object, int argumentIndex) {
     }
 
     /** The error for the client, in Redis's words. */
-    public String error() {
-        return "NOPERM this user has no permissions to " + reason.errorFormat.replace("%s", object);
+    public String error(String user) {
+        boolean namesUser = reason != Reason.KEY && reason != Reason.CHANNEL;
+        return (namesUser ? "NOPERM User " + user + " has no permissions to " : "NOPERM No permissions to ")
+                + reason.errorFormat.replace("%s", object);
     }
 
     /** Returns the reply of {@code ACL DRYRUN}, which names the denied command, key or channel. */
-    public String explanation() {
-        return "This user has no permissions to " + reason.dryRunFormat.replace("%s", object);
+    public String explanation(String user) {
+        return "User " + user + " has no permissions to " + reason.dryRunFormat.replace("%s", object);
     }
 }

@@ -242,7 +242,7 @@ public final class ConnectionPrincipal {
             return null;
         }
         authenticator.recordDenial(denial, inTransaction.getAsBoolean(), name(), description);
-        return denial.error();
+        return denial.error(name());
     }
 
     private @Nullable AclDenial check(@Nullable CommandSpec spec, Command command, AclScope scope) {

@@ -10,6 +10,7 @@ import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.server.blocking.BlockedClients;
 import dev.huck.raft.core.server.blocking.DeliveryAckSender;
+import dev.huck.raft.core.server.blocking.ReplyClaims;
 import dev.huck.raft.core.server.forwarding.ForwardedWriteTracker;
 import dev.huck.raft.core.server.machine.CommandPosition;
 import dev.huck.raft.core.server.machine.ReplicatedState;
@@ -56,6 +57,9 @@ public final class ReplyScheduler {
     private static final long MAX_CONNECTION_BYTES_PER_BATCH = ReplyQueue.FLUSH_THRESHOLD_BYTES;
 
     private static final long MAX_BYTES_PER_BATCH = 8 << 20;
+
+    /** How long a client waits for this node to apply a command whose reply needs a claim. */
+    private static final long CLAIM_TIMEOUT_NANOS = 20_000_000_000L;
 
     private final ReplicatedState state;
     private final Proposer proposer;
@@ -129,7 +133,12 @@ public final class ReplyScheduler {
 
     /** Handles the leader's reply to a forwarded command. An empty reply means that the command has blocked. */
     void onLeaderReply(QueuedClientCommand operation, long index, byte[] reply) {
-        if (operation.state() == OperationState.WAITING
+        if (operation.holdsBackLater
+                && index > state.index()
+                && ReplyClaims.NOT_CLAIMED.equals(ReplyCodec.errorOf(reply))) {
+            inbox.schedule(CLAIM_TIMEOUT_NANOS, () -> relay(operation, index, reply));
+            proposer.requestCommitIndex();
+        } else if (operation.state() == OperationState.WAITING
                 && index > state.index()
                 && (ForwardedWriteTracker.isAnsweredLocally(operation) || needsKeyTracking(operation))) {
             heldLeaderReplies.hold(operation, index, reply, environment.nanoTime());
@@ -390,6 +399,12 @@ public final class ReplyScheduler {
         ReplySink sink = replies.sink();
         if (sink == null) {
             return abandon(head);
+        }
+        if (head.awaitsClaim()) {
+            if (replies.client.isLeaving()) {
+                replies.abort();
+            }
+            return false;
         }
         try {
             return answer(replies, head, sink);

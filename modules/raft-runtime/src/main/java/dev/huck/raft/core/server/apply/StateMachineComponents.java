@@ -14,6 +14,7 @@ import dev.huck.raft.core.platform.jvm.NodeMetrics;
 import dev.huck.raft.core.server.acl.AuthenticationUserTable;
 import dev.huck.raft.core.server.blocking.BlockedCommandWaker;
 import dev.huck.raft.core.server.blocking.DeliveryAckSender;
+import dev.huck.raft.core.server.blocking.ReplyClaims;
 import dev.huck.raft.core.server.blocking.UndeliveredPopRestorer;
 import dev.huck.raft.core.server.divergence.DivergenceDetector;
 import dev.huck.raft.core.server.divergence.DivergenceStatus;
@@ -137,8 +138,10 @@ final class StateMachineComponents {
                 message -> subscriptions.count(message.channel(), message.isSharded()),
                 new ApplyTimeAclChecker(state, shared.nodeCommands(), shared.authenticator()),
                 shared.host().budget().replies());
+        ReplyClaims claims = new ReplyClaims(
+                thread, clients, elementRestorer, deliveryAcks, replies -> inbox.execute(() -> pending.touch(replies)));
         WriteResponder writes = new WriteResponder(
-                commands, replyScheduler, reads, dispatcher, times, elementRestorer, deliveryAcks, keyTracker);
+                commands, replyScheduler, reads, dispatcher, times, elementRestorer, deliveryAcks, claims, keyTracker);
         BlockedCommandWaker wakeups =
                 new BlockedCommandWaker(state, writes, dispatcher.blockedClients()::unblock, subscriptions);
         ReplicaIdentity replica = env.replica();
@@ -198,9 +201,10 @@ final class StateMachineComponents {
         }
         // An engine that neither redirects nor forwards writes proposes them on every node.
         heap = new OutOfMemoryWriteGuard(
-                shared.host().heap(),
-                shared.host().disk().budget(),
+                shared.host(),
                 state,
+                thread,
+                clients,
                 () -> proposer.state().isLeader() || (options.forward() && !proposer.forwards()));
     }
 

@@ -493,6 +493,7 @@ public final class StateMachineRunner implements RequestOutcomes {
     public void close(Runnable after) {
         clients.refuseNew();
         parts.rebuilder.stop();
+        parts.heap.stop();
         inbox.execute(parts.divergenceDetector::stop);
         inbox.execute(parts.comparer::stop);
         inbox.execute(parts.awaitingReplay::stop);

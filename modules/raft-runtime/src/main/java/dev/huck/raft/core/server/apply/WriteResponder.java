@@ -7,6 +7,7 @@ import dev.huck.raft.core.platform.logging.AuditLog.Actor;
 import dev.huck.raft.core.server.blocking.BlockedClients;
 import dev.huck.raft.core.server.blocking.BlockedCommandWaker;
 import dev.huck.raft.core.server.blocking.DeliveryAckSender;
+import dev.huck.raft.core.server.blocking.ReplyClaims;
 import dev.huck.raft.core.server.blocking.UndeliveredPopRestorer;
 import dev.huck.raft.core.server.machine.AppliedWriteContext;
 import dev.huck.raft.core.server.machine.BlockedCommand;
@@ -20,6 +21,8 @@ import dev.huck.raft.core.server.queue.QueuedClientCommand.OperationState;
 import dev.huck.raft.core.server.queue.QueuedRead;
 import dev.huck.raft.core.server.queue.QueuedWrite;
 import dev.huck.raft.core.server.queue.ReplyQueue;
+import dev.huck.raft.core.server.request.ForwardedConnection;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +30,11 @@ import org.jspecify.annotations.Nullable;
  * first, so that they never see the later write. State machine thread only.
  */
 final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier {
+    private static final String NOT_READ =
+            "BUSY too many commands were sent while this one waited; what it has taken is put back: give it a connection of its own";
+
     private final CommittedCommandRunner commands;
+    private final ReplyClaims claims;
     private final ReplyScheduler replyScheduler;
     private final ReadExecutor reads;
     private final ReplicationRequestDispatcher dispatcher;
@@ -45,7 +52,9 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
             CommandLatencyRecorder times,
             UndeliveredPopRestorer elementRestorer,
             DeliveryAckSender deliveryAcks,
+            ReplyClaims claims,
             KeyTracker keyTracker) {
+        this.claims = claims;
         this.elementRestorer = elementRestorer;
         this.deliveryAcks = deliveryAcks;
         this.keyTracker = keyTracker;
@@ -169,14 +178,47 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
         ReplyQueue replies = write.replies;
         boolean atHead = replies.queue.head() == write;
         replies.guard().mustBeComplete(write.holdsBackLater);
-        if (!commands.retryBlocked(command, context, mayBlock, replies.guard(), sinkFor(write, atHead))) {
-            write.recorded = null;
-            return false;
+        QueuedClientCommand waiting = write;
+        context.onClaim(() -> {
+            waiting.recorded = new RecordedReply(Long.MAX_VALUE);
+            replies.guard().redirect(waiting.recorded);
+        });
+        try {
+            if (!commands.retryBlocked(command, context, mayBlock, replies.guard(), sinkFor(write, atHead))) {
+                write.recorded = null;
+                return false;
+            }
+        } finally {
+            context.onClaim(() -> {});
         }
         blockedClients.onCompleted(command.id(), write);
         dispatcher.untrack(write);
-        completeWrite(write, context, atHead);
+        if (context.claim() != null && replies.guard().wasDelivered()) {
+            awaitClaim(write, context);
+        } else {
+            completeWrite(write, context, atHead && write.recorded == null);
+        }
         return true;
+    }
+
+    private void awaitClaim(QueuedClientCommand write, AppliedWriteContext context) {
+        ReplyQueue replies = write.replies;
+        replies.reads.onIndexShown(context.index());
+        replyScheduler.touch(replies);
+        if (replies.connection() instanceof ForwardedConnection) {
+            write.recorded = null;
+            write.markFailed(ReplyClaims.NOT_CLAIMED);
+        } else if (replies.backpressure.isPaused()) {
+            write.recorded = null;
+            write.markFailed(NOT_READ);
+            elementRestorer.add(context);
+        } else {
+            // The state machine keeps the same elements meanwhile, so the reply is not charged to the memory budget.
+            Objects.requireNonNull(write.recorded).markPrepaid();
+            write.markDone();
+            write.blocking().setDeliveryListener(deliveryAcks.forLastCommand(context));
+            claims.begin(write, context);
+        }
     }
 
     /**

@@ -15,7 +15,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -68,20 +67,29 @@ public final class UndeliveredPopRestorer {
 
     /** Queues the push-back writes of the last command, whose reply can't be delivered. */
     public void add(AppliedWriteContext context) {
+        prepare(context).run();
+    }
+
+    /** Returns a task that does what {@link #add} would do now. */
+    Runnable prepare(AppliedWriteContext context) {
         Supplier<List<Command>> writes = context.pushBackWrites();
-        if (writes == null) {
-            return;
-        }
+        long index = context.index();
         try {
-            added.push(writes.get().stream()
-                    .map(command -> new PushBackWrite(
-                            Objects.requireNonNull(command), context.index(), failures + MAX_ATTEMPTS))
-                    .toList());
+            List<Command> commands = writes == null ? List.of() : List.copyOf(writes.get());
+            return () -> {
+                if (!commands.isEmpty()) {
+                    added.push(commands.stream()
+                            .map(command -> new PushBackWrite(command, index, failures + MAX_ATTEMPTS))
+                            .toList());
+                    thread.execute(this::endBatch);
+                }
+            };
         } catch (RuntimeException e) {
             LOG.error(
                     "the state machine failed to supply the writes that push back the element popped at index {}",
-                    context.index(),
+                    index,
                     e);
+            return () -> {};
         }
     }
 

@@ -18,6 +18,7 @@ public final class CommandInfoReply {
             "audit",
             "channel_first",
             "channels_only",
+            "frees_memory",
             "may_grow",
             "no_resend",
             "in_session",

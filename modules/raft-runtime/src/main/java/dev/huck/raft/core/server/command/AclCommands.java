@@ -302,7 +302,7 @@ final class AclCommands {
         if (denial == null) {
             reply.ok();
         } else {
-            reply.bulk(Latin1Strings.bytes(denial.explanation()));
+            reply.bulk(Latin1Strings.bytes(denial.explanation(word(command, 1))));
         }
     }
 

@@ -11,6 +11,7 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.spi.LiveSetting;
 import dev.huck.raft.core.engine.ClusterAdmin;
 import dev.huck.raft.core.engine.reply.ApplicationErrors;
 import dev.huck.raft.core.engine.reply.ExactlyOneReplyGuard;
@@ -28,6 +29,7 @@ import dev.huck.raft.core.server.connection.CommandLookup;
 import dev.huck.raft.core.server.connection.GroupChannel;
 import dev.huck.raft.core.server.machine.RecordingApplier;
 import java.lang.module.ModuleDescriptor;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
@@ -125,7 +127,11 @@ public final class BuiltInCommands implements BuiltInCommandTable {
         RedisTopology topology = new RedisTopology(options, cluster);
         SnapshotCommands saving = new SnapshotCommands(
                 cluster, snapshots, env, options.directory(), host.budget().limit() / 4);
-        ConfigCommands config = new ConfigCommands(options, host.transport().settings(), counters, clients);
+        List<LiveSetting> settings = new ArrayList<>(host.transport().settings());
+        if (host.heap() != null) {
+            settings.add(new AdmittedCommandsSetting(host.heap()));
+        }
+        ConfigCommands config = new ConfigCommands(options, settings, counters, clients);
         InfoCommand info = new InfoCommand(host, cluster, topology, counters, saving, snapshots, config::maxClients);
         table.add(
                 CommandSpec.of("info", Arity.atLeast(0), "loading", "stale", "while_full", "reserved")
@@ -133,7 +139,7 @@ public final class BuiltInCommands implements BuiltInCommandTable {
                         .help("Returns information and statistics about the node.", "[section ...]"),
                 info::answer);
         config.declare(table);
-        new DiagnosticCommands(counters.slowLog, host.budget()).declare(table);
+        new DiagnosticCommands(counters.slowLog, host.budget(), host.heap()).declare(table);
         table.group("server");
         new ServerLifecycleCommands(
                         env, options.programVersion().orElseGet(BuiltInCommands::version), clients, shutdown)

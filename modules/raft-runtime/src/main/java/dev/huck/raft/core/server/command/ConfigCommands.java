@@ -47,7 +47,7 @@ final class ConfigCommands {
     private final Supplier<Client> clients;
 
     ConfigCommands(
-            Options options, Collection<LiveSetting> transports, ClientCounters counters, Supplier<Client> clients) {
+            Options options, Collection<LiveSetting> settings, ClientCounters counters, Supplier<Client> clients) {
         this.counters = counters;
         this.clients = clients;
         HostPort at = HostPort.parse(options.address()).orElse(new HostPort("", 0));
@@ -77,7 +77,7 @@ final class ConfigCommands {
                 Long.MAX_VALUE,
                 () -> counters.maxTrackedKeys,
                 counters::setMaxTrackedKeys));
-        transports.forEach(this::add);
+        settings.forEach(this::add);
         Providers.all(LiveSetting.class).forEach(this::add);
     }
 

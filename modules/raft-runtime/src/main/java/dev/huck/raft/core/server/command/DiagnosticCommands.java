@@ -9,13 +9,17 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.core.platform.jvm.CallTally;
 import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
 import dev.huck.raft.core.platform.jvm.CommandStatistics;
+import dev.huck.raft.core.platform.jvm.HeapMonitor;
 import dev.huck.raft.core.platform.jvm.SlowLog;
+import dev.huck.raft.core.server.acl.AclUser;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code SLOWLOG}, {@code LATENCY}, {@code MEMORY} and similar commands that monitoring tools send to inspect a server.
@@ -27,8 +31,10 @@ final class DiagnosticCommands {
 
     private final SlowLog slowLog;
     private final ClientMemoryBudget budget;
+    private final @Nullable HeapMonitor monitor;
 
-    DiagnosticCommands(SlowLog slowLog, ClientMemoryBudget budget) {
+    DiagnosticCommands(SlowLog slowLog, ClientMemoryBudget budget, @Nullable HeapMonitor monitor) {
+        this.monitor = monitor;
         this.slowLog = slowLog;
         this.budget = budget;
     }
@@ -164,15 +170,32 @@ final class DiagnosticCommands {
                     reply.verbatim(memoryDoctorAdvice(heap.totalMemory() - heap.freeMemory(), heap.maxMemory()));
                 }));
         table.add(
-                CommandSpec.of("memory|stats", Arity.arity(1)).help("Returns what the node counts."),
-                BuiltInCommandHandler.answer((command, reply) -> {
-                    Runtime heap = Runtime.getRuntime();
-                    reply.map(4);
-                    number("total.allocated", heap.totalMemory() - heap.freeMemory(), reply);
-                    number("heap.max", heap.maxMemory(), reply);
-                    number("commands.under.way", budget.held(), reply);
-                    number("commands.under.way.limit", budget.limit(), reply);
-                }));
+                CommandSpec.of("memory|stats", Arity.arity(1))
+                        .help("Shows what fills the node's heap, by group and kind."),
+                (client, command) -> {
+                    AclUser user = client.caller().userWithGroupRules();
+                    client.answer(reply -> reply.value(memoryStats(user)), command);
+                });
+    }
+
+    /** @param user null if no group rule restricts the user */
+    private Map<String, Object> memoryStats(@Nullable AclUser user) {
+        Runtime heap = Runtime.getRuntime();
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("total.allocated", heap.totalMemory() - heap.freeMemory());
+        fields.put("heap.max", heap.maxMemory());
+        fields.put("commands.under.way", budget.held());
+        fields.put("commands.under.way.limit", budget.limit());
+        if (monitor != null) {
+            fields.put("heap.live", monitor.liveBytes());
+            fields.put("heap.limit", monitor.limitBytes());
+            monitor.accounts().byGroup().forEach((group, kinds) -> {
+                if (user == null || user.mayUseGroup(group)) {
+                    kinds.forEach((kind, bytes) -> fields.put("group." + group + "." + kind, bytes));
+                }
+            });
+        }
+        return fields;
     }
 
     private static void number(String name, long value, Reply reply) {

@@ -30,7 +30,10 @@ final class InfoStatistics {
     }
 
     static void memory(long usedBytes, BiConsumer<String, Object> line) {
-        ProcessUsage.residentBytes().ifPresent(bytes -> size("used_memory_rss", bytes, line));
+        ProcessUsage.residentBytes().ifPresent(bytes -> {
+            size("used_memory_rss", bytes, line);
+            line.accept("mem_fragmentation_ratio", format("%.2f", (double) bytes / Math.max(1, usedBytes)));
+        });
         size("used_memory_peak", Math.max(usedBytes, ProcessUsage.peakHeapBytes()), line);
         ProcessUsage.systemBytes().ifPresent(bytes -> size("total_system_memory", bytes, line));
     }
@@ -91,6 +94,8 @@ final class InfoStatistics {
         ProcessUsage.cpu().ifPresent(cpu -> {
             line.accept("used_cpu_sys", format("%.6f", cpu.system()));
             line.accept("used_cpu_user", format("%.6f", cpu.user()));
+            line.accept("used_cpu_sys_children", "0.000000"); // A node starts no process.
+            line.accept("used_cpu_user_children", "0.000000");
         });
     }
 

@@ -279,6 +279,11 @@ public final class ClientSession
     }
 
     @Override
+    public int peerCount() {
+        return Math.max(0, context.cluster().status().members().size() - 1);
+    }
+
+    @Override
     public void replyAfterQuery(Command command, Function<Peers, CompletionStage<Consumer<Reply>>> query) {
         channels.answer(
                 channel -> channel.answerLater(() -> query.apply(context.cluster()::askPeers), command), settings());

@@ -252,7 +252,10 @@ public final class StateComparer {
             return "ERR the state machine does not offer its state for a comparison: implement Machine.comparableState";
         } else if (hasPeers() && !isSupportedByAll()) {
             return "ERR comparing states needs peer protocol " + DigestMessage.CHECKSUM_PROTOCOL
-                    + " on all nodes: finish the upgrade, and start the nodes without --protocol-max";
+                    + " on all nodes: finish the upgrade, and then "
+                    + (host.options().holdVersion()
+                            ? "send RAFT VERSION RAISE"
+                            : "start the nodes without --protocol-max");
         }
         return null;
     }

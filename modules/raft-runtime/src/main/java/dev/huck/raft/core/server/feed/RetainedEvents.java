@@ -104,6 +104,11 @@ public final class RetainedEvents {
         return bytesAfterIndex(floorIndex(position));
     }
 
+    /** Returns the size of the retained events. */
+    public long bytes() {
+        return bytesAfterIndex(head);
+    }
+
     private long bytesAfterIndex(int index) {
         return last().offset - events.get(index).offset;
     }

@@ -51,6 +51,11 @@ public final class AppliedWriteContext implements WriteContext {
 
     private @Nullable Supplier<List<Command>> pushBackWrites;
     private @Nullable Command deliveryAck;
+    private @Nullable Command claim;
+    private Runnable onClaim = () -> {};
+
+    /** The reply of the running command. */
+    private @Nullable ExactlyOneReplyGuard reply;
 
     /** The hash of the events that the current command has emitted; 0 if it has emitted none. */
     private long eventsHash;
@@ -140,6 +145,18 @@ public final class AppliedWriteContext implements WriteContext {
         topics = List.of();
         pushBackWrites = null;
         deliveryAck = null;
+        claim = null;
+    }
+
+    void setReply(ExactlyOneReplyGuard guard) {
+        if (reply != guard) {
+            reply = guard;
+        }
+    }
+
+    /** Sets the task that runs when a command calls {@link #beforeDelivery}. */
+    public void onClaim(Runnable task) {
+        onClaim = task;
     }
 
     /** Records that the state machine has declared the current command as a blocking command. */
@@ -155,20 +172,22 @@ public final class AppliedWriteContext implements WriteContext {
         topics = List.of();
         pushBackWrites = null;
         deliveryAck = null;
+        claim = null;
     }
 
-    /** Discards the signals and messages of a command that blocks, because a blocked command must have no effect. */
-    void discardEffects(int earlierSignals, int earlierMessages) {
-        signals.rewind(earlierSignals);
-        messages.rewind(earlierMessages);
+    @Override
+    public Runnable savepoint() {
+        int earlierSignals = signals.mark();
+        int earlierMessages = messages.mark();
+        return () -> {
+            signals.rewind(earlierSignals);
+            messages.rewind(earlierMessages);
+        };
     }
 
-    int markSignals() {
-        return signals.mark();
-    }
-
-    int markMessages() {
-        return messages.mark();
+    @Override
+    public long replyBytes() {
+        return reply == null ? 0 : reply.replyBytes();
     }
 
     /** Whether the last command has blocked. */
@@ -195,6 +214,11 @@ public final class AppliedWriteContext implements WriteContext {
      */
     public @Nullable Command deliveryAck() {
         return deliveryAck;
+    }
+
+    /** Returns the write that must precede the delivery of the last command's reply; null if the command registered none. */
+    public @Nullable Command claim() {
+        return claim;
     }
 
     /** Whether signals or messages remain to be processed. */
@@ -268,6 +292,15 @@ public final class AppliedWriteContext implements WriteContext {
             deliveryAck = write;
         }
         return mayBlock;
+    }
+
+    @Override
+    public boolean beforeDelivery(Command write) {
+        if (mayBlock && hasWaited) {
+            claim = write;
+            onClaim.run();
+        }
+        return mayBlock && hasWaited;
     }
 
     @Override

@@ -3,23 +3,29 @@ package dev.huck.raft.core.server.machine;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.MemoryAccount;
 import dev.huck.raft.api.internal.CommandTableSource;
 import dev.huck.raft.core.model.entry.PartTag;
 import dev.huck.raft.core.model.entry.SessionTag;
+import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.ReplicaIdentity;
 import dev.huck.raft.core.platform.jvm.DiskBudget;
 import dev.huck.raft.core.platform.jvm.HeapMonitor;
-import java.lang.ref.WeakReference;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.server.acl.Latin1Strings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Rejects writes that need memory while the heap or the disk is nearly full. The check happens before a write is proposed, because
- * all nodes must apply a committed write alike, although each node has its own heap. Commands that need no additional
- * memory are accepted, as they may free memory. If the state machine does not declare which commands need memory, no
- * command is rejected; otherwise clients could not delete anything.
+ * all nodes must apply a committed write alike, although each node has its own heap. If the heap keeps growing, all writes are
+ * rejected but those that are known to free memory, the node's own, and those that an operator has sent or admitted.
  */
 public final class OutOfMemoryWriteGuard {
     /** Redis's out-of-memory error, followed by advice for the operator. */
@@ -33,6 +39,10 @@ public final class OutOfMemoryWriteGuard {
      */
     private static final String OUT_OF_MEMORY_IN_SESSION =
             "BUSY the heap is nearly full; nothing was done: delete something, then try again";
+
+    private static final String EXHAUSTED =
+            "the heap is full, and this command is not known to free memory; nothing was done: delete something, start all nodes"
+                    + " with a larger heap (-Xmx), or send CONFIG SET admit-when-full and the command's name to each node";
 
     private static final String TOO_LONG =
             "OOM this command is too long for the free part of the heap: send less at once, delete something, or start all"
@@ -56,70 +66,57 @@ public final class OutOfMemoryWriteGuard {
     private final ReplicatedState state;
     private final BooleanSupplier proposes;
 
-    /** The monitor refers to the supplier weakly. */
-    private final Supplier<Machine> machine;
-
-    // The command tables that were last searched for commands that need memory. Only the state machine's thread writes
-    // these fields. They are weak, so that a replaced state can be collected.
-    private WeakReference<CommandTable> searched = new WeakReference<>(null);
-    private volatile WeakReference<CommandTable> serviceTable = new WeakReference<>(null);
-    private WeakReference<Machine> searchedMachine = new WeakReference<>(null);
-    private WeakReference<CommandTableSource> service = new WeakReference<>(null);
-
-    private boolean hasGrowingCommands;
+    private final @Nullable ReplicaMemoryAccount account;
 
     private volatile long applied;
 
     /**
-     * @param heap monitors the heap; null if the heap can't be measured
+     * @param thread the state machine thread
      * @param proposes tells whether this node proposes writes itself instead of leaving that to the leader
      */
     public OutOfMemoryWriteGuard(
-            @Nullable HeapMonitor heap, DiskBudget disk, ReplicatedState state, BooleanSupplier proposes) {
-        this.disk = disk;
-        this.heap = heap;
+            ProcessResources host,
+            ReplicatedState state,
+            EventThread thread,
+            InternalClients clients,
+            BooleanSupplier proposes) {
+        this.disk = host.disk().budget();
+        this.heap = host.heap();
         this.state = state;
         this.proposes = proposes;
-        machine = state::machine;
-        if (heap != null) {
-            heap.add(machine);
+        ReplicaIdentity replica = host.environment().replica();
+        account = heap == null
+                ? null
+                : new ReplicaMemoryAccount(
+                        replica == null ? Groups.DEFAULT : replica.group(), heap, state, thread, clients);
+        if (heap != null && account != null) {
+            heap.accounts().add(account);
+        }
+    }
+
+    /** Takes the replica out of the node's account of memory. */
+    public void stop() {
+        if (heap != null && account != null) {
+            heap.accounts().remove(account);
         }
     }
 
     /** Checks the heap after entries were applied, because the state may have grown. State machine thread only. */
     public void applied(long index) {
         applied = index;
-        if (heap != null
-                && ((hasGrowingCommands() && proposes.getAsBoolean())
-                        || machine.get().reclaimableBytes() > 0)) {
-            heap.isFull(index);
+        if (heap != null && account != null) {
+            account.onChanged();
+            if (proposes.getAsBoolean() || state.machine().reclaimableBytes() > 0) {
+                heap.isFull(index);
+            }
         }
     }
 
     /** Has the heap watched while the state machine has reclaimable memory, which a read can add too. State machine thread only. */
     public void endBatch() {
-        if (heap != null && machine.get().reclaimableBytes() > 0) {
+        if (heap != null && state.machine().reclaimableBytes() > 0) {
             heap.watchReclaimableMemory();
         }
-    }
-
-    private boolean hasGrowingCommands() {
-        Machine current = state.machine();
-        if (!searchedMachine.refersTo(current)) {
-            searchedMachine = new WeakReference<>(current);
-            service = new WeakReference<>(
-                    current.capability(CommandTableSource.class).orElse(null));
-        }
-        CommandTable table = current.commands();
-        CommandTableSource source = service.get();
-        CommandTable ofService = source == null ? CommandTable.EMPTY : source.commands();
-        if (!searched.refersTo(table) || !serviceTable.refersTo(ofService)) {
-            searched = new WeakReference<>(table);
-            serviceTable = new WeakReference<>(ofService);
-            hasGrowingCommands = Stream.concat(table.specs().stream(), ofService.specs().stream())
-                    .anyMatch(OutOfMemoryWriteGuard::needsMemory);
-        }
-        return hasGrowingCommands;
     }
 
     /**
@@ -128,7 +125,7 @@ public final class OutOfMemoryWriteGuard {
      */
     public @Nullable String rejectionFor(Command write) {
         if (heap != null && heap.wasFull() && proposes.getAsBoolean() && heap.isFull(applied)) {
-            return ifGrowing(write, OUT_OF_MEMORY, OUT_OF_MEMORY_IN_SESSION);
+            return rejectionInFullHeap(heap, write);
         }
         if (heap != null && heap.isLongWrite(write.encodedLength()) && proposes.getAsBoolean()) {
             String error = ifGrowing(write, TOO_LONG, TOO_LONG_IN_SESSION);
@@ -140,26 +137,70 @@ public final class OutOfMemoryWriteGuard {
         return disk.isDiskFull() && proposes.getAsBoolean() ? ifGrowing(write, DISK_FULL, DISK_FULL_IN_SESSION) : null;
     }
 
+    private @Nullable String rejectionInFullHeap(HeapMonitor full, Command write) {
+        Command command = unwrap(write);
+        if (command.name().equals(SessionTag.ENGINE)) {
+            return full.wasExhausted() && addsUser(command) ? OUT_OF_MEMORY : null;
+        }
+        List<CommandSpec> specs = specsOf(command);
+        Set<String> admitted = full.admittedCommands();
+        if (admitted.contains(command.name()) || specs.stream().anyMatch(spec -> admitted.contains(spec.name()))) {
+            return null;
+        } else if (specs.stream().anyMatch(OutOfMemoryWriteGuard::needsMemory)) {
+            return SessionTag.isTagged(write) ? OUT_OF_MEMORY_IN_SESSION : OUT_OF_MEMORY;
+        } else if (!full.wasExhausted() || freesMemory(command, specs)) {
+            return null;
+        }
+        return (SessionTag.isTagged(write) ? "BUSY " : "OOM ") + EXHAUSTED;
+    }
+
+    private boolean addsUser(Command command) {
+        return InternalLogCommands.isUserChange(command)
+                && command.count() > 2
+                && command.is(1, "set")
+                && state.clients().users().get().get(Latin1Strings.of(command.bytes(2))) == null;
+    }
+
+    private boolean freesMemory(Command command, List<CommandSpec> specs) {
+        return specs.stream()
+                        .anyMatch(spec -> spec.flags().contains("frees_memory")
+                                || spec.flags().contains("admin"))
+                || state.machine()
+                        .capability(MemoryAccount.class)
+                        .filter(each -> each.freesMemory(command))
+                        .isPresent();
+    }
+
     private @Nullable String ifGrowing(Command write, String error, String errorInSession) {
-        if (SessionTag.isTagged(write)) {
-            return needsMemory(SessionTag.carried(write)) ? errorInSession : null;
+        Command command = unwrap(write);
+        if (command.name().equals(SessionTag.ENGINE)
+                || specsOf(command).stream().noneMatch(OutOfMemoryWriteGuard::needsMemory)) {
+            return null;
         }
-        Command plain = PartTag.unwrap(write);
-        return !plain.name().equals(SessionTag.ENGINE) && needsMemory(plain) ? error : null;
+        return SessionTag.isTagged(write) ? errorInSession : error;
     }
 
-    private boolean needsMemory(Command command) {
-        CommandTable ofService = serviceTable.get();
-        return needsMemory(state.machine().commands(), command)
-                || (ofService != null && needsMemory(ofService, command));
+    private static Command unwrap(Command write) {
+        return SessionTag.isTagged(write) ? SessionTag.carried(write) : PartTag.unwrap(write);
     }
 
-    private static boolean needsMemory(CommandTable table, Command command) {
-        CommandSpec spec = table.spec(command);
-        if (spec != null && !needsMemory(spec) && spec.flags().contains("carries_command") && command.count() > 1) {
-            spec = table.spec(command.carried(1));
+    /** Returns the declarations of a command and of the one that it carries, in the state machine's table and in its service's. */
+    private List<CommandSpec> specsOf(Command command) {
+        Machine machine = state.machine();
+        CommandTable ofService = machine.capability(CommandTableSource.class)
+                .map(CommandTableSource::commands)
+                .orElse(CommandTable.EMPTY);
+        List<CommandSpec> specs = new ArrayList<>();
+        for (CommandTable table : List.of(machine.commands(), ofService)) {
+            CommandSpec spec = table.spec(command);
+            if (spec != null) {
+                specs.add(spec);
+                if (spec.flags().contains("carries_command") && command.count() > 1) {
+                    Optional.ofNullable(table.spec(command.carried(1))).ifPresent(specs::add);
+                }
+            }
         }
-        return spec != null && needsMemory(spec);
+        return specs;
     }
 
     private static boolean needsMemory(CommandSpec spec) {

@@ -186,6 +186,7 @@ public final class WriteExecutor {
     private void runHandler(AppliedWriteContext context, ExactlyOneReplyGuard reply) throws IOException {
         WriteHandler writer = Objects.requireNonNull(applier.writer());
         Command argument = Objects.requireNonNull(applier.command());
+        context.setReply(reply);
         if (applier.mayBlock()) {
             runBlocking(writer, argument, context, reply);
         } else {
@@ -248,12 +249,11 @@ public final class WriteExecutor {
     private static void runBlocking(
             WriteHandler writer, Command argument, AppliedWriteContext context, ExactlyOneReplyGuard reply)
             throws IOException {
-        int signals = context.markSignals();
-        int messages = context.markMessages();
+        Runnable discardEffects = context.savepoint();
         context.markBlockingCommand();
         writer.run(context, argument, reply);
         if (context.isBlocked()) {
-            context.discardEffects(signals, messages);
+            discardEffects.run(); // A blocked command must have no effect.
         }
     }
 

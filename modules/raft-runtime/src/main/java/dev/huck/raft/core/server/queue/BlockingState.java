@@ -21,6 +21,10 @@ public final class BlockingState {
     private boolean isOrphan;
     private boolean isLeaderNotified;
     private @Nullable ReplyDeliveryListener deliveryListener;
+    private boolean awaitsClaim;
+
+    /** Pushes back what the command has taken; null unless its reply has been held back for a claim. */
+    private @Nullable Runnable pushBack;
 
     long rank() {
         return rank;
@@ -92,7 +96,25 @@ public final class BlockingState {
     public boolean markOrphaned() {
         boolean isNew = !isOrphan;
         isOrphan = true;
+        awaitsClaim = false;
+        if (isNew && pushBack != null) {
+            pushBack.run();
+        }
         return isNew;
+    }
+
+    /** Holds the reply back until {@link #grantClaim}, and sets the task that runs if the command is orphaned. */
+    public void awaitClaim(Runnable ifOrphaned) {
+        awaitsClaim = true;
+        pushBack = ifOrphaned;
+    }
+
+    public void grantClaim() {
+        awaitsClaim = false;
+    }
+
+    boolean awaitsClaim() {
+        return awaitsClaim;
     }
 
     /** Records that the leader is being notified of the client's disconnect; returns false if it was notified before. */

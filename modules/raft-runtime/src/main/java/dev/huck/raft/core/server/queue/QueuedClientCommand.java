@@ -322,6 +322,11 @@ public abstract sealed class QueuedClientCommand implements ClientRequest
         return blocking == null ? null : blocking.position();
     }
 
+    /** Whether the write has ended, but its reply must not be sent yet. */
+    public boolean awaitsClaim() {
+        return blocking != null && blocking.awaitsClaim();
+    }
+
     public boolean isBlockedAtLeader() {
         return blocking != null && blocking.isBlockedAtLeader();
     }

@@ -247,6 +247,12 @@ public final class ReplyQueue {
         afterSending.add(task);
     }
 
+    /** Runs a task, on any thread, if the client is still connected once the replies so far have left the process. */
+    public void probe(Runnable task) {
+        whenSent(task);
+        flush();
+    }
+
     /** Whether a task of {@link #whenSent} waits for the next flush. */
     public boolean awaitsSending() {
         return !afterSending.isEmpty();

@@ -121,9 +121,9 @@ class AclRuleParserTest {
         assertTrue(isAllowed(user, GET, "get", "r1") && isAllowed(user, DEL, "del", "w1", "w2"));
         assertFalse(isAllowed(user, GET, "get", "w1"));
         assertEquals(
-                "This user has no permissions to access the 'r1' key",
+                "User app has no permissions to access the 'r1' key",
                 user.check(DEL, Command.of("del", "w1", "r1"), new AclScope("default", false))
-                        .explanation());
+                        .explanation("app"));
     }
 
     /** An example is {@code SORT a GET b*}, whose keys depend on the sorted elements. */

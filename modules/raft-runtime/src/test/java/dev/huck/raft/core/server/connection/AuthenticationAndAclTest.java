@@ -149,12 +149,12 @@ class AuthenticationAndAclTest {
         assertNull(login(app, "app", "letmein"));
         assertEquals("app", app.session.user());
         assertEquals(
-                "+PONG $a -NOPERM this user has no permissions to run the 'time' command",
+                "+PONG $a -NOPERM User app has no permissions to run the 'time' command",
                 received(app.send("ping", "echo a", "time")));
         assertTrue(received(app.send("nix")).startsWith("-ERR unknown command 'nix'"));
-        assertEquals("-NOPERM this user has no permissions to run the 'inc' command", received(app.send("inc")));
+        assertEquals("-NOPERM User app has no permissions to run the 'inc' command", received(app.send("inc")));
         set("app -@all");
-        assertEquals("-NOPERM this user has no permissions to run the 'ping' command", received(app.send("ping")));
+        assertEquals("-NOPERM User app has no permissions to run the 'ping' command", received(app.send("ping")));
         assertTrue(received(owner.send("acl log")).contains("$reason $command $context $toplevel $object $ping"));
     }
 
@@ -208,7 +208,7 @@ class AuthenticationAndAclTest {
         assertEquals("*3 $subscribe $news1 :1", received(news.send("subscribe news1")));
         assertEquals("*3 $subscribe $sports :1", received(sports.send("subscribe sports")));
         assertEquals(
-                "-NOPERM this user has no permissions to access one of the channels used as arguments",
+                "-NOPERM No permissions to access a channel",
                 received(loggedInAs("app").send("psubscribe n*")));
         set("app resetchannels &news*");
         assertTrue(sports.connection.closed);

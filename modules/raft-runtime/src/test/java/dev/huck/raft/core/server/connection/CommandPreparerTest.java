@@ -123,7 +123,7 @@ class CommandPreparerTest {
         shell.commitAll();
         assertEquals("+OK", owner.received());
         assertNull(session.login("app", new byte[0]));
-        String refused = "$joe 3 NOPERM this user has no permissions to run the 'secret' command";
+        String refused = "$joe 3 NOPERM User app has no permissions to run the 'secret' command";
         assertEquals(refused, answer("run who"));
         assertEquals(refused, answer("run run who"));
     }

@@ -1,4 +1,4 @@
-package dev.huck.coordination.http;
+package dev.huck.coordination.watch;
 
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Role;
@@ -9,39 +9,42 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that runs the background tasks of the HTTP endpoints. It stops when the node stops.
+ * The thread that runs the background tasks of a node's streams. It stops when the node stops.
  */
-final class HttpTaskScheduler {
-    private static final Logger log = LoggerFactory.getLogger(HttpTaskScheduler.class);
+public final class TaskScheduler {
+    private static final Logger log = LoggerFactory.getLogger(TaskScheduler.class);
 
     private final Node node;
+    private final Runnable onStop;
 
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread created = new Thread(task, "huck-http");
+        Thread created = new Thread(task, "huck-streams");
         created.setDaemon(true);
         return created;
     });
 
-    HttpTaskScheduler(Node node) {
+    TaskScheduler(Node node, Runnable onStop) {
+        this.onStop = onStop;
         this.node = node;
         every(1, this::stopIfNodeStopped);
     }
 
     private void stopIfNodeStopped() {
         if (node.status().role() == Role.SHUTDOWN) {
+            onStop.run();
             thread.shutdownNow();
         }
     }
 
     /** Runs a task after the tasks submitted earlier. Does nothing once the node has stopped. */
-    void run(Runnable task) {
+    public void run(Runnable task) {
         if (!thread.isShutdown()) {
             thread.execute(loggingFailures(task));
         }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the task is cancelled when the executor shuts down
-    void every(int seconds, Runnable task) {
+    public void every(int seconds, Runnable task) {
         thread.scheduleWithFixedDelay(loggingFailures(task), seconds, seconds, TimeUnit.SECONDS);
     }
 
@@ -51,7 +54,7 @@ final class HttpTaskScheduler {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                log.error("a background task of the HTTP endpoints failed", e);
+                log.error("a background task of the streams failed", e);
             }
         };
     }

@@ -1,4 +1,4 @@
-package dev.huck.coordination.http;
+package dev.huck.coordination.watch;
 
 import dev.huck.raft.api.Result;
 import java.util.ArrayList;
@@ -11,10 +11,11 @@ import org.jspecify.annotations.Nullable;
  * The fields of a command's map reply. A field whose value is null counts as absent.
  *
  * @param values the values of the fields, by field name
+ * @param source the reply
  */
-record ReplyFields(Map<String, Result> values) {
+public record ReplyFields(Map<String, Result> values, Result source) {
 
-    static ReplyFields of(Result map) {
+    public static ReplyFields of(Result map) {
         Map<String, Result> values = new HashMap<>();
         List<Result> all = ((Result.Array) map.orThrow()).elements();
         for (int i = 0; i + 1 < all.size(); i += 2) {
@@ -22,10 +23,10 @@ record ReplyFields(Map<String, Result> values) {
                 values.put(all.get(i).asString(), all.get(i + 1));
             }
         }
-        return new ReplyFields(values);
+        return new ReplyFields(values, map);
     }
 
-    boolean has(String name) {
+    public boolean has(String name) {
         return values.containsKey(name);
     }
 
@@ -37,32 +38,32 @@ record ReplyFields(Map<String, Result> values) {
         return value;
     }
 
-    long number(String name) {
+    public long number(String name) {
         return require(name).asLong();
     }
 
-    String text(String name) {
+    public String text(String name) {
         return require(name).asString();
     }
 
-    byte @Nullable [] bytes(String name) {
+    public byte @Nullable [] bytes(String name) {
         return values.get(name) instanceof Result.Bulk bulk ? bulk.bytes() : null;
     }
 
     @Nullable
-    ReplyFields map(String name) {
+    public ReplyFields map(String name) {
         return has(name) ? of(require(name)) : null;
     }
 
     /** Returns a field that is an array of strings; empty if the field is absent. */
-    List<String> texts(String name) {
+    public List<String> texts(String name) {
         return values.get(name) instanceof Result.Array array
                 ? array.elements().stream().map(Result::asString).toList()
                 : List.of();
     }
 
     /** Returns a field that is an array of maps; empty if the field is absent. */
-    List<ReplyFields> maps(String name) {
+    public List<ReplyFields> maps(String name) {
         List<ReplyFields> maps = new ArrayList<>();
         if (has(name)) {
             ((Result.Array) require(name)).elements().forEach(each -> maps.add(of(each)));

@@ -1,6 +1,9 @@
 package dev.huck.coordination.http;
 
 import dev.huck.coordination.feature.LeaderLossMonitor;
+import dev.huck.coordination.watch.ReplyFields;
+import dev.huck.coordination.watch.TreeChangeBroadcaster;
+import dev.huck.coordination.watch.TreeChangeSubscriber;
 import dev.huck.service.http.ServerSentEvent;
 import dev.huck.service.http.Stream;
 import dev.huck.service.http.StreamSource;
@@ -13,30 +16,23 @@ import org.jspecify.annotations.Nullable;
  * An HTTP client that receives the changes of a key or a subtree. Once its stream is open, only {@link TreeChangeBroadcaster} calls
  * it, apart from the methods of {@link StreamSource}.
  */
-final class TreeChangeSubscriber implements StreamSource {
+final class ChangeStream extends TreeChangeSubscriber implements StreamSource {
+    private static final Encoder ENCODER = ChangeStream::encoded;
+
     private final TreeChangeBroadcaster changes;
-    private final String key;
-    private final boolean isSubtree;
 
     private volatile @Nullable Stream stream;
     private volatile boolean isClosed;
     private volatile Runnable cancelLeaderLossCallback = () -> {};
-    /** All matching changes up to this number have been written to the stream. */
-    private long position;
-
-    private boolean isBusy;
-
     /**
      * Creates a subscriber that starts after a given change.
      *
      * @param isSubtree whether the subscriber also receives changes below the key
      * @param position the number of the last change that the client has seen
      */
-    TreeChangeSubscriber(TreeChangeBroadcaster changes, String key, boolean isSubtree, long position) {
+    ChangeStream(TreeChangeBroadcaster changes, String key, boolean isSubtree, long position) {
+        super(key, isSubtree, position, ENCODER);
         this.changes = changes;
-        this.key = key;
-        this.isSubtree = isSubtree;
-        this.position = position;
     }
 
     /**
@@ -46,7 +42,7 @@ final class TreeChangeSubscriber implements StreamSource {
     @Override
     public void opened(Stream opened) {
         stream = opened;
-        opened.write(ServerSentEvent.id(Long.toString(position)));
+        opened.write(ServerSentEvent.id(Long.toString(position())));
         cancelLeaderLossCallback = changes.onLeaderLoss(() -> sendUnavailable(opened, LeaderLossMonitor.ADVICE));
         changes.add(this);
     }
@@ -63,57 +59,44 @@ final class TreeChangeSubscriber implements StreamSource {
         changes.remove(this);
     }
 
-    String key() {
-        return key;
+    private static ByteBuffer encoded(ReplyFields event, long last) {
+        // A conditional write may create a key, but Tansu reports it as a "set" event.
+        boolean isCas = event.has("conditional") && event.has("value");
+        return ServerSentEvent.of(
+                Long.toString(event.number("id")),
+                isCas ? "set" : event.text("event"),
+                JsonCodec.text(TansuJsonDocuments.ofEvent(event, last)));
     }
 
-    boolean isSubtree() {
-        return isSubtree;
-    }
-
-    boolean isClosed() {
+    @Override
+    protected boolean isClosed() {
         return isClosed;
     }
 
-    long position() {
-        return position;
-    }
-
-    void advanceTo(long id) {
-        position = Math.max(position, id);
-    }
-
-    /** Whether a read of changes for this subscriber is in flight. */
-    boolean isBusy() {
-        return isBusy;
-    }
-
-    void setBusy(boolean busy) {
-        isBusy = busy;
-    }
-
-    boolean isWritable() {
+    @Override
+    protected boolean isWritable() {
         Stream open = stream;
         return open != null && open.isWritable();
     }
 
-    void write(long id, ByteBuffer event) {
+    @Override
+    protected void write(ByteBuffer event) {
         Stream open = stream;
         if (open != null) {
             open.write(event);
-            advanceTo(id);
         }
     }
 
-    /** Sends the current position as a heartbeat, unless another node has already sent the client later changes. */
-    void heartbeat(long id, ByteBuffer text) {
-        if (position <= id && isWritable()) {
-            write(id, text);
+    /** Proxies often close connections that have been idle for a minute. */
+    @Override
+    protected void heartbeat(int count) {
+        if (count % 3 == 0) {
+            write(ServerSentEvent.id(Long.toString(position())));
         }
     }
 
-    /** Closes the stream because the changes after the given position have left the history. */
-    void closeAsGone(long after) {
+    @Override
+    protected void closeAsGone(long after) {
         Stream open = stream;
         if (open != null) {
             sendGone(open, after);

@@ -1,4 +1,4 @@
-package dev.huck.coordination.http;
+package dev.huck.coordination.watch;
 
 import dev.huck.coordination.feature.LeaderLossMonitor;
 import dev.huck.coordination.feature.Namespace;
@@ -8,7 +8,6 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.ReadOptions;
-import dev.huck.service.http.ServerSentEvent;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -22,7 +21,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the changes of a namespace's tree to the HTTP clients that have subscribed to them on this node.
+ * Sends the changes of a namespace's tree to the clients that have subscribed to them on this node.
  *
  * <p>The state machine keeps the recent changes, so a subscriber needs no queue, only a position in that history.
  * Subscribers that are up to date share one position, and each change is read and encoded once for all of them. A
@@ -32,19 +31,20 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threading.</b> Subscribers are accessed only on the scheduler's thread. Neither the state machine nor the
  * connections wait for that thread.
  */
-final class TreeChangeBroadcaster implements MessageListener {
+public final class TreeChangeBroadcaster implements MessageListener {
     private static final String CHANNEL = "coordination:changes";
     /** A change number higher than any real one, so that {@code CHANGES} returns no events, only the newest number. */
     private static final long BEYOND_LAST_CHANGE = 1L << 62;
 
     private static final int MAX_CHANGES_PER_READ = 1_000;
-    /** The interval between heartbeats. Proxies often close connections that have been idle for a minute. */
-    private static final int HEARTBEAT_SECONDS = 15;
+    private static final int HEARTBEAT_SECONDS = 5;
+
+    private record Encoding(TreeChangeSubscriber.Encoder encoder, long last) {}
 
     private final Namespace namespace;
     private final Client client;
     private final Runnable subscription;
-    private final HttpTaskScheduler scheduler;
+    private final TaskScheduler scheduler;
     private final LeaderLossMonitor leaderLossMonitor;
     private final AtomicBoolean isWoken = new AtomicBoolean();
 
@@ -68,7 +68,7 @@ final class TreeChangeBroadcaster implements MessageListener {
 
     /** @param client a client of the namespace, with all permissions */
     TreeChangeBroadcaster(
-            Namespace namespace, Client client, HttpTaskScheduler scheduler, LeaderLossMonitor leaderLossMonitor) {
+            Namespace namespace, Client client, TaskScheduler scheduler, LeaderLossMonitor leaderLossMonitor) {
         this.namespace = namespace;
         this.client = client;
         this.scheduler = scheduler;
@@ -112,7 +112,7 @@ final class TreeChangeBroadcaster implements MessageListener {
      *
      * @return a command that fails for users who may not read the key
      */
-    static Command newest(String key, boolean isSubtree) {
+    public static Command newest(String key, boolean isSubtree) {
         return after(BEYOND_LAST_CHANGE, 1, key, isSubtree);
     }
 
@@ -126,7 +126,7 @@ final class TreeChangeBroadcaster implements MessageListener {
      * Looks up the position of a reconnecting subscriber with a linearizable read, because another node may have sent
      * it changes that this node has not applied yet.
      */
-    CompletionStage<@Nullable TreeChangesReply> find(long from, String key, boolean isSubtree) {
+    public CompletionStage<@Nullable TreeChangesReply> find(long from, String key, boolean isSubtree) {
         return ask(ReadOptions.at(Consistency.HIGH), after(from, 1, key, isSubtree));
     }
 
@@ -140,11 +140,11 @@ final class TreeChangeBroadcaster implements MessageListener {
     }
 
     /** Registers a callback that ends a stream when this node has no leader; see {@link LeaderLossMonitor#add}. */
-    Runnable onLeaderLoss(Runnable end) {
+    public Runnable onLeaderLoss(Runnable end) {
         return leaderLossMonitor.add(namespace, end);
     }
 
-    void add(TreeChangeSubscriber subscriber) {
+    public void add(TreeChangeSubscriber subscriber) {
         scheduler.run(() -> {
             if (!subscriber.isClosed()) {
                 lagging.add(subscriber);
@@ -153,7 +153,7 @@ final class TreeChangeBroadcaster implements MessageListener {
         });
     }
 
-    void remove(TreeChangeSubscriber subscriber) {
+    public void remove(TreeChangeSubscriber subscriber) {
         scheduler.run(() -> {
             lagging.remove(subscriber);
             leave(subscriber);
@@ -161,7 +161,7 @@ final class TreeChangeBroadcaster implements MessageListener {
     }
 
     /** Continues sending to a subscriber whose connection has become writable again. */
-    void writable(TreeChangeSubscriber subscriber) {
+    public void writable(TreeChangeSubscriber subscriber) {
         scheduler.run(() -> catchUp(subscriber));
     }
 
@@ -228,7 +228,7 @@ final class TreeChangeBroadcaster implements MessageListener {
             return;
         }
         String key = event.text("key");
-        Map<Long, ByteBuffer> texts = new HashMap<>();
+        Map<Encoding, ByteBuffer> texts = new HashMap<>();
         broadcast(event, subscribersByKey.get(key), lasts.of(event, key, false), texts);
         for (String path = key; ; path = parent(path)) {
             broadcast(event, subscribersBySubtree.get(path), lasts.of(event, path, true), texts);
@@ -240,13 +240,13 @@ final class TreeChangeBroadcaster implements MessageListener {
     }
 
     /**
-     * @param texts the cached encodings of the event, by the last change of the same command that a subscriber receives
+     * @param texts the cached encodings of the event
      */
     private void broadcast(
             ReplyFields event,
             @Nullable Set<TreeChangeSubscriber> subscribers,
             long last,
-            Map<Long, ByteBuffer> texts) {
+            Map<Encoding, ByteBuffer> texts) {
         if (subscribers == null) {
             return;
         }
@@ -256,7 +256,9 @@ final class TreeChangeBroadcaster implements MessageListener {
                 continue; // another node has already sent this change to the subscriber
             }
             if (subscriber.isWritable() && last != LastTreeChangePerCommand.UNKNOWN) {
-                subscriber.write(id, texts.computeIfAbsent(last, each -> encoded(event, each)));
+                subscriber.write(texts.computeIfAbsent(new Encoding(subscriber.encoder(), last), each -> each.encoder()
+                        .encode(event, last)));
+                subscriber.advanceTo(id);
             } else {
                 continueAlone(subscriber, id - 1);
             }
@@ -275,15 +277,6 @@ final class TreeChangeBroadcaster implements MessageListener {
         return path.substring(0, Math.max(1, path.lastIndexOf('/')));
     }
 
-    private static ByteBuffer encoded(ReplyFields event, long last) {
-        // A conditional write may create a key, but Tansu reports it as a "set" event.
-        boolean isCas = event.has("conditional") && event.has("value");
-        return ServerSentEvent.of(
-                Long.toString(event.number("id")),
-                isCas ? "set" : event.text("event"),
-                JsonCodec.text(TansuJsonDocuments.ofEvent(event, last)));
-    }
-
     /** Reads and sends changes for a lagging subscriber, for as long as its connection is writable. */
     private void catchUp(TreeChangeSubscriber subscriber) {
         if (!lagging.contains(subscriber) || subscriber.isBusy() || !subscriber.isWritable()) {
@@ -300,11 +293,13 @@ final class TreeChangeBroadcaster implements MessageListener {
                 subscriber.closeAsGone(subscriber.position());
                 return;
             }
+            subscriber.onRead();
             for (ReplyFields event : window.events()) {
                 if (!subscriber.isWritable()) {
                     return; // Sending continues when the connection is writable again.
                 }
-                subscriber.write(event.number("id"), encoded(event, event.number("last")));
+                subscriber.write(subscriber.encoder().encode(event, event.number("last")));
+                subscriber.advanceTo(event.number("id"));
             }
             subscriber.advanceTo(window.until());
             if (subscriber.position() >= window.newest()) {
@@ -319,9 +314,13 @@ final class TreeChangeBroadcaster implements MessageListener {
     void tick() {
         List.copyOf(lagging).forEach(this::catchUp);
         read();
-        if (++seconds % HEARTBEAT_SECONDS == 0 && !upToDate.isEmpty()) {
-            ByteBuffer text = ServerSentEvent.id(Long.toString(position));
-            upToDate.forEach(subscriber -> subscriber.heartbeat(position, text));
+        if (++seconds % HEARTBEAT_SECONDS == 0) {
+            for (TreeChangeSubscriber subscriber : upToDate) {
+                subscriber.advanceTo(position);
+                if (subscriber.isWritable()) {
+                    subscriber.heartbeat(seconds / HEARTBEAT_SECONDS);
+                }
+            }
         }
     }
 }

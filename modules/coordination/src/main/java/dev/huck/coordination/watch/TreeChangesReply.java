@@ -1,4 +1,4 @@
-package dev.huck.coordination.http;
+package dev.huck.coordination.watch;
 
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Result;
@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param until the events include every matching change up to this number
  * @param events the matching changes, as many as fit into one reply
  */
-record TreeChangesReply(boolean isGone, long newest, long until, List<ReplyFields> events) {
+public record TreeChangesReply(boolean isGone, long newest, long until, List<ReplyFields> events) {
 
     /** Parses a reply; returns null for any error other than {@code GONE}. */
-    static @Nullable TreeChangesReply of(Answer answer) {
+    public static @Nullable TreeChangesReply of(Answer answer) {
         if (answer.result() instanceof Result.Error error) {
             return error.message().startsWith("GONE ") ? new TreeChangesReply(true, 0, 0, List.of()) : null;
         }

@@ -1,4 +1,4 @@
-package dev.huck.coordination.http;
+package dev.huck.coordination.watch;
 
 import java.util.HashMap;
 import java.util.Map;

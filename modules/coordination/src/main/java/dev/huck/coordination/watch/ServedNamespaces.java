@@ -1,4 +1,4 @@
-package dev.huck.coordination.http;
+package dev.huck.coordination.watch;
 
 import dev.huck.coordination.feature.LeaderLossMonitor;
 import dev.huck.coordination.feature.Namespace;
@@ -6,7 +6,6 @@ import dev.huck.raft.api.Client;
 import dev.huck.raft.api.GroupInfo;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Node;
-import dev.huck.service.http.Request;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -14,9 +13,15 @@ import java.util.concurrent.ConcurrentHashMap;
  * The clients and broadcasters of the namespaces whose streams this node serves. They are opened with a namespace's
  * first stream, and closed after the namespace was dropped. Thread-safe.
  */
-final class ServedNamespaces {
+public final class ServedNamespaces {
+    /** The holders of locks learn of a drop when their next renewal fails, so the client stays open for longer than their time to live. */
+    private static final int SECONDS_AFTER_DROP = 20;
+
+    /** The instances are static, because watches outlive the state machine instance that a snapshot replaces. */
+    private static final Map<Node, ServedNamespaces> BY_NODE = new ConcurrentHashMap<>();
+
     private final Node node;
-    private final HttpTaskScheduler scheduler;
+    private final TaskScheduler scheduler;
     private final LeaderLossMonitor leaderLossMonitor = new LeaderLossMonitor();
     private final Map<Key, Served> served = new ConcurrentHashMap<>();
 
@@ -34,23 +39,31 @@ final class ServedNamespaces {
         }
     }
 
-    ServedNamespaces(Node node, HttpTaskScheduler scheduler) {
+    private ServedNamespaces(Node node) {
         this.node = node;
-        this.scheduler = scheduler;
+        this.scheduler = new TaskScheduler(node, () -> BY_NODE.remove(node));
         scheduler.every(1, this::tick);
     }
 
-    /** Returns a shared client of a request's namespace, with all permissions. Callers must check the user's first. */
-    Client client(Request request) {
-        return open(request).client;
+    public static ServedNamespaces of(Node node) {
+        return BY_NODE.computeIfAbsent(node, ServedNamespaces::new);
     }
 
-    TreeChangeBroadcaster changes(Request request) {
-        return open(request).changes;
+    public TaskScheduler scheduler() {
+        return scheduler;
     }
 
-    private Served open(Request request) {
-        return served.computeIfAbsent(currentKey(NamespacedResource.namespace(request)), key -> {
+    /** Returns a shared client of a namespace, with all permissions. Callers must check the user's first. */
+    public Client client(String name) {
+        return open(name).client;
+    }
+
+    public TreeChangeBroadcaster changes(String name) {
+        return open(name).changes;
+    }
+
+    private Served open(String name) {
+        return served.computeIfAbsent(currentKey(name), key -> {
             Namespace namespace = new Namespace(node, key.name());
             Client client = namespace.client();
             return new Served(client, new TreeChangeBroadcaster(namespace, client, scheduler, leaderLossMonitor));
@@ -78,8 +91,7 @@ final class ServedNamespaces {
                 return;
             }
             each.changes.onDrop();
-            // The holders of locks learn of the drop when their next renewal fails.
-            if (++each.secondsSinceDrop > LocksHttpResource.TTL_SECONDS) {
+            if (++each.secondsSinceDrop > SECONDS_AFTER_DROP) {
                 served.remove(key);
                 each.changes.stopListening();
                 each.client.close();

@@ -1,0 +1,43 @@
+package dev.huck.raft.api;
+
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * For a {@link Machine} that helps its node to manage the heap. A node with a nearly full heap first has the state machines give up
+ * their history. It then refuses the writes with the flag {@code denyoom}, and at last all writes that are not known to free memory.
+ */
+public interface MemoryAccount {
+    /** The kind of memory that {@link #trimHistory} frees. */
+    String HISTORY = "history";
+
+    /**
+     * Estimates the memory of the state, for {@code MEMORY STATS}, the metrics and the status page. Called on the state machine's thread
+     * a few times a second, so it must be cheap.
+     *
+     * @return the bytes by their kind, such as {@code keys}
+     */
+    Map<String, Long> memoryByKind();
+
+    /**
+     * Whether a write adds nothing worth counting to the state, or frees memory. A command of a table can have the flag
+     * {@code frees_memory} instead. May be called on any thread.
+     *
+     * @param write a write, which may be invalid
+     * @return false by default
+     */
+    default boolean freesMemory(Command write) {
+        return false;
+    }
+
+    /**
+     * Returns the write that shortens the replicated state of the kind {@link #HISTORY}, which only serves watchers. Called on the
+     * state machine's thread.
+     *
+     * @param bytes how much may stay
+     * @return empty by default
+     */
+    default Optional<Command> trimHistory(long bytes) {
+        return Optional.empty();
+    }
+}
