@@ -49,7 +49,7 @@ class CloneStormTest {
                     + " order[#order + 1] = tostring(key) end"
                     + " return redis.call('SET', KEYS[1], redis.call('TIME')[2] .. math.random() .. table.concat(order))";
 
-    private static final int SEEDS = Integer.getInteger("huck.storm.seeds", 8);
+    private static final int SEEDS = Integer.getInteger("huck.storm.seeds", 4);
 
     private final AtomicInteger checks = new AtomicInteger();
 

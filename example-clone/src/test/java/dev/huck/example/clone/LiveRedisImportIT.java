@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dhuck.follow.keys=1000000 -Dhuck.patience.seconds=600} runs the full size. The test prints how long writes
  * were unavailable, which is meaningful only on an idle host.
  */
-@Tag("ci")
+@Tag("long")
 class LiveRedisImportIT {
     private static final int KEYS = Integer.getInteger("huck.follow.keys", 3_000);
 

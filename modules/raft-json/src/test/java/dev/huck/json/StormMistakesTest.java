@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a storm finds the usual mistakes in a typed service, and says where they are. */
-@Tag("ci")
+@Tag("long")
 class StormMistakesTest {
     private final AtomicInteger createdMachines = new AtomicInteger();
     private String chosenByTest = "";

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests adding, removing and readmitting members, and transferring leadership, with real node processes. */
-@Tag("ci")
+@Tag("long")
 class MembershipChangeIT {
     private static final int KEYS = TestScale.of("huck.it.many.keys", 5_000, 100_000);
 
