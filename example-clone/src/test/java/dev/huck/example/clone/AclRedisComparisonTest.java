@@ -237,7 +237,9 @@ class AclRedisComparisonTest {
         return expected;
     }
 
+    /** Redis 7.0 does not name the user whom it refuses. */
     private static String text(Object reply) {
-        return reply instanceof ErrorReply failure ? "-" + failure.message() : String.valueOf(reply);
+        String text = reply instanceof ErrorReply failure ? "-" + failure.message() : String.valueOf(reply);
+        return text.replaceFirst("^User \\S+ has no ", "This user has no ");
     }
 }

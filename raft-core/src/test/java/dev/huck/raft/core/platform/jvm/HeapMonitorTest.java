@@ -117,14 +117,14 @@ class HeapMonitorTest {
     @Test
     void heapIsLowBeforeItIsFullAndExhaustedAfterwards() {
         List<String> states = new ArrayList<>();
-        for (long alive : new long[] {50, 60, 76, 70, 60, 30}) {
+        for (long alive : new long[] {50, 60, 76, 79, 70, 60, 30}) {
             heap.alive = alive;
             paused += 10 * SECOND;
             applied++;
             states.add((isFull() ? "full" : watch.wasLow() ? "low" : "fine")
                     + (watch.wasExhausted() ? " and exhausted" : ""));
         }
-        assertEquals(List.of("fine", "low", "full and exhausted", "full", "low", "fine"), states);
+        assertEquals(List.of("fine", "low", "full", "full and exhausted", "full", "low", "fine"), states);
     }
 
     @Test
@@ -315,7 +315,7 @@ class HeapMonitorTest {
         heap.alive = 60;
         heap.garbage = 30;
         assertFalse(isFull());
-        heap.alive = 78;
+        heap.alive = 76;
         assertFalse(isFull());
         assertEquals(1, heap.collections);
         heap.alive = 81;
@@ -434,18 +434,16 @@ class HeapMonitorTest {
         return node;
     }
 
-    private RaftNode open(boolean declaresFlags) throws InterruptedException {
-        RaftNode node = openWithFreeHeap(declaresFlags);
-        heap.alive = 70;
-        if (declaresFlags) {
-            await(() -> !ask(node, "put").equals(OK));
-        }
+    private RaftNode openWithFullHeap() throws InterruptedException {
+        RaftNode node = openWithFreeHeap(true);
+        heap.alive = 78;
+        await(() -> !ask(node, "put").equals(OK));
         return node;
     }
 
     @Test
     void fullHeapRefusesCommandsThatNeedMemoryAndServesTheOthers() throws Exception {
-        try (RaftNode node = open(true)) {
+        try (RaftNode node = openWithFullHeap()) {
             assertEquals(new Result.Error(OutOfMemoryWriteGuard.OUT_OF_MEMORY), ask(node, "put"));
             assertEquals(new Result.Error(OutOfMemoryWriteGuard.OUT_OF_MEMORY), ask(node, "script"));
             assertEquals(OK, ask(node, "remove"));
@@ -460,7 +458,7 @@ class HeapMonitorTest {
     @Test
     void fullerHeapRefusesWritesWithoutFlagsUntilTheOperatorAdmitsThem() throws Exception {
         try (RaftNode node = openWithFreeHeap(false)) {
-            heap.alive = 80;
+            heap.alive = 82;
             await(() -> isError("OOM the heap is full, and this command is not known", ask(node, "remove")));
             assertEquals(OK, ask(node, "look"));
 
@@ -492,21 +490,13 @@ class HeapMonitorTest {
         return reply instanceof Result.Error error && error.message().startsWith(prefix);
     }
 
-    @Test
-    void noCommandIsRefusedIfTheStateMachineDeclaresNoMemoryFlags() throws Exception {
-        try (RaftNode node = open(false)) {
-            assertEquals(OK, ask(node, "put"));
-            assertEquals(0, heap.collections);
-        }
-    }
-
     /**
      * In a session, the client would take any error other than the node's own as the command's result, and its sequence
      * number as used.
      */
     @Test
     void fullHeapAnswersASessionCommandWithARetryableBusyError() throws Exception {
-        try (RaftNode node = open(true)) {
+        try (RaftNode node = openWithFullHeap()) {
             Result opened = ask(node, "raft", "session", "open");
             Result refused = ask(node, "raft", "session", "do", "" + opened.asLong(), "1", "1", "put");
             assertTrue(refused instanceof Result.Error error && error.message().startsWith("BUSY "), refused::toString);

@@ -44,7 +44,11 @@ public final class HeapMonitor {
 
     private static final int LOW_PERCENT = 55;
     private static final int FULL_PERCENT = 68;
-    private static final int EXHAUSTED_PERCENT = 72;
+
+    // A heap that fills fast is found full only above FULL_PERCENT. The writes without flags then still get some room.
+    private static final int MIN_EXHAUSTED_PERCENT = 72;
+    private static final int MAX_EXHAUSTED_PERCENT = 80;
+    private static final int ROOM_PERCENT_WHILE_FULL = 2;
 
     /** A heap that is not known to be low is measured for that at most this often. */
     private static final long LOW_CHECK_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -91,6 +95,7 @@ public final class HeapMonitor {
 
     private volatile boolean full;
     private volatile boolean isExhausted;
+    private volatile int exhaustedPercent = MIN_EXHAUSTED_PERCENT;
     private volatile long liveBytes;
     private volatile Set<String> admittedCommands = Set.of();
     private volatile boolean isUrgent;
@@ -187,8 +192,9 @@ public final class HeapMonitor {
         long since = clock.getAsLong() - collectedAt;
         long recheck = Math.max(applied != collectedIndex ? BUSY_RECHECK_NANOS : IDLE_RECHECK_NANOS, interval);
         boolean due = full
-                ? since > recheck || (!isExhausted && applied != collectedIndex && isAbove(78))
-                : isAbove(since >= interval ? 75 : 80)
+                ? since > recheck
+                        || (!isExhausted && applied != collectedIndex && isAbove(Math.max(78, exhaustedPercent + 2)))
+                : isAbove(since >= interval ? 75 : 77)
                         || (since > Math.max(LOW_CHECK_NANOS, interval) && mayHaveCrossedLow(since));
         if (due) {
             collecting = true;
@@ -332,7 +338,10 @@ public final class HeapMonitor {
         boolean now = liveBytes > maxBytes / 100 * (full ? 65 : FULL_PERCENT);
         if (now != full) {
             if (now) {
-                int grown = (int) (liveBytes / (maxBytes / 100)) + GROWTH_PERCENT_WHILE_FULL;
+                int percent = (int) (liveBytes / (maxBytes / 100));
+                exhaustedPercent = Math.min(
+                        Math.max(MIN_EXHAUSTED_PERCENT, percent + ROOM_PERCENT_WHILE_FULL), MAX_EXHAUSTED_PERCENT);
+                int grown = percent + GROWTH_PERCENT_WHILE_FULL;
                 reclaimPercent = Math.min(Math.max(RECLAIM_PERCENT_WHILE_FULL, grown), URGENT_PERCENT_AFTER_RECLAIMING);
                 LOG.warn(
                         "the heap is nearly full: {} MiB of {} are in use. Commands that need more memory are refused"
@@ -344,7 +353,7 @@ public final class HeapMonitor {
                 LOG.info("the heap has free memory again: {} MiB of {} are in use", liveBytes >> 20, maxBytes >> 20);
             }
         }
-        isExhausted = now && liveBytes > maxBytes / 100 * EXHAUSTED_PERCENT;
+        isExhausted = now && liveBytes > maxBytes / 100 * exhaustedPercent;
         onCollected(now, began);
         limitHistories();
     }
