@@ -50,7 +50,15 @@ class AppendOnlyFileImportIT {
             cluster.awaitLeader();
 
             importing(folder.resolve("appendonlydir"), node, "--merge").assertExits(0, "then replayed");
-            assertEquals(RedisTestData.digest(redis), RedisImportExportIT.digestOfDump(folder, node));
+            // A replayed XCLAIM may give a consumer two times, which Redis 7.0 loads only as a replica.
+            try (ReferenceRedisServer replica =
+                    new ReferenceRedisServer(Files.createTempDirectory(folder, "replica"))) {
+                ask(replica, "REPLICAOF", "127.0.0.1", node.port());
+                await(
+                        "the copy",
+                        () -> ask(replica, "INFO", "replication").contains("master_link_status:up") ? 1 : null);
+                assertEquals(RedisTestData.digest(redis), RedisTestData.digest(replica));
+            }
         }
     }
 

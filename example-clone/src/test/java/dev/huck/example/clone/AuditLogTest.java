@@ -155,7 +155,7 @@ class AuditLogTest {
         LINES.clear();
         client.sendRaw("CLIENT REPLY SKIP\r\nFLUSHALL\r\n");
         send("MULTI", "FLUSHALL", "EXEC");
-        String line = "user=shop addr=ip command=\"FLUSHALL\" outcome=denied error=\"NOPERM this user has no"
+        String line = "user=shop addr=ip command=\"FLUSHALL\" outcome=denied error=\"NOPERM User shop has no"
                 + " permissions to run the 'flushall' command\"";
         String crossSlot = "user=shop addr=ip command=\"FLUSHALL\" outcome=failed error=\"CROSSSLOT this command"
                 + " concerns all shards, so neither a transaction nor a session can have it\"";

@@ -86,6 +86,17 @@ class UndoneWritesTest {
         assertTrue(undone > 50, "only " + undone + " transactions have run");
     }
 
+    /** Two such values fill one of G1's regions. */
+    @Test
+    void scriptIsUndoneBeforeItsValuesFillTheRegionsOfTheHeap() {
+        String script = "local v = string.rep('x', 350000) for i = 1, ARGV[1] do redis.call('SET', i, v) end";
+        long regions = HEAP >> 20;
+
+        assertUndone(node.send("EVAL", script, 0, regions * 3 / 2), "OOM ");
+        node.send("EVAL", script, 0, regions).orThrow();
+        assertUndone(node.send("EVAL", script, 0, regions), "OOM ");
+    }
+
     @Test
     void changesOfLargeCollectionsAndOfWholeDatabasesAreUndone() throws IOException {
         node.send(
@@ -129,6 +140,7 @@ class UndoneWritesTest {
                 "while true do redis.pcall('SETRANGE', 'large', 1e8, 'x'); redis.pcall('DEL', 'kept') end",
                 "pcall(redis.call, 'SET', 'large', string.rep('x', 3e7)); redis.call('DEL', 'kept')",
                 "return string.rep('x', 3e7)",
+                "redis.call('SADD', 'set', 1); redis.call('SRANDMEMBER', 'set', -2e7)",
                 "while true do end"
             })
     void scriptIsUndoneEvenIfItCatchesTheError(String end) {

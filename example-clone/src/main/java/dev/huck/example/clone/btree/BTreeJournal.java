@@ -67,9 +67,13 @@ final class BTreeJournal {
         listedBytes = 0;
     }
 
-    long bytes() {
-        return listedBytes
-                + (added == null || replaced == null ? 0 : added.estimatedBytes() + replaced.estimatedBytes());
+    long bytes(long heapBytes) {
+        return added == null || replaced == null
+                ? listedBytes
+                : listedBytes
+                        + added.estimatedBytes()
+                        + replaced.estimatedBytes()
+                        + replaced.wastedBytes(heapBytes, true);
     }
 
     /** Empties the journal while it fills the tree, because the heap may not hold both. */

@@ -186,9 +186,9 @@ public final class CopyOnWriteBTree implements ReadableBTree {
     }
 
     /** Estimates what the values take beyond {@link #estimatedBytes} in a heap of the given size; see {@link HumongousWaste}. */
-    public long wastedBytes(long heapBytes) {
+    public long wastedBytes(long heapBytes, boolean countsRegionEnds) {
         flushWrites();
-        return waste.bytes(heapBytes);
+        return waste.bytes(heapBytes, countsRegionEnds);
     }
 
     /** Whether a value is longer than about half a megabyte. Such a value is never among the buffered writes. */

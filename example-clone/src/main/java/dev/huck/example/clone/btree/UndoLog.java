@@ -48,10 +48,10 @@ public final class UndoLog {
     }
 
     /** Estimates the memory of what is recorded. The result is the same on every node. */
-    public long bytes() {
+    public long bytes(long heapBytes) {
         long sum = stepBytes;
         for (int i = 0; i < journals.size(); i++) {
-            sum += journals.get(i).bytes();
+            sum += journals.get(i).bytes(heapBytes);
         }
         return sum;
     }

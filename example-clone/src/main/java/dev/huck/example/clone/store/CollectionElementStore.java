@@ -122,8 +122,8 @@ public final class CollectionElementStore {
         return tree.hasLongValues();
     }
 
-    long wastedBytes(long heapBytes) {
-        return tree.wastedBytes(heapBytes);
+    long wastedBytes(long heapBytes, boolean countsRegionEnds) {
+        return tree.wastedBytes(heapBytes, countsRegionEnds);
     }
 
     /** Returns the lower seven bytes of the collection number. The highest byte is always 0. */

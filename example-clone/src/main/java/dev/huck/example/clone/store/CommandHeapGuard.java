@@ -7,6 +7,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses a command that needs much more memory than its own length if the heap is too small for it. The engine checks
@@ -22,7 +23,7 @@ public final class CommandHeapGuard {
     private static final int MIN_CHECKED_BYTES = 4 << 10;
 
     public static final CommandHeapGuard UNLIMITED =
-            new CommandHeapGuard(() -> ReplicatedSettings.DEFAULT, () -> 0, () -> 0);
+            new CommandHeapGuard(() -> ReplicatedSettings.DEFAULT, () -> 0, countsRegionEnds -> 0);
 
     /** A string with a TTL is copied three times: when it is read, changed and stored. */
     private static final int STRING_COPIES = 3;
@@ -45,8 +46,9 @@ public final class CommandHeapGuard {
 
     private final Supplier<ReplicatedSettings> settings;
     private final LongSupplier dataBytes;
-    private final LongSupplier wastedBytes;
+    private final WasteMeter waste;
     private boolean countsWaste;
+    private boolean countsRegionEnds;
     private BooleanSupplier needsReservation = () -> false;
     private boolean mayExceedLimit;
 
@@ -54,15 +56,19 @@ public final class CommandHeapGuard {
     private long shortages;
     private long lastShortageBytes;
 
+    /** Tells the memory that the garbage collector wastes beside long values. */
+    interface WasteMeter {
+        long bytes(boolean countsRegionEnds);
+    }
+
     /**
      * Creates a guard that reads the heap size and the data size for each check.
      *
      * @param settings supplies the heap size and the grants
      * @param dataBytes supplies the estimated size of the data in bytes
-     * @param wastedBytes supplies the memory that the garbage collector wastes beside long values
      */
-    CommandHeapGuard(Supplier<ReplicatedSettings> settings, LongSupplier dataBytes, LongSupplier wastedBytes) {
-        this.wastedBytes = wastedBytes;
+    CommandHeapGuard(Supplier<ReplicatedSettings> settings, LongSupplier dataBytes, WasteMeter waste) {
+        this.waste = waste;
         this.settings = settings;
         this.dataBytes = dataBytes;
     }
@@ -72,9 +78,10 @@ public final class CommandHeapGuard {
         needsReservation = test;
     }
 
-    /** Sets whether the running write must keep the data, with the waste beside long values, below three quarters of the heap. */
-    public void setCountsWaste(boolean counts) {
-        countsWaste = counts;
+    /** Sets whether the running write must keep the data, with the waste beside long values, below a limit; null outside a write. */
+    public void setCountsWaste(@Nullable WriteContext write) {
+        countsWaste = write != null && !CommandVersionGate.isBeforeRedis8(write);
+        countsRegionEnds = write != null && write.version() >= CommandVersionGate.HUCK_2_VERSION;
     }
 
     /** Lets the running command exceed the limit of the data by a quarter, for a script that should not stop halfway. */
@@ -134,7 +141,7 @@ public final class CommandHeapGuard {
     private long roomBesideWaste() {
         long limit = dataLimit();
         return countsWaste && limit != Long.MAX_VALUE
-                ? limit + limit / 2 - dataBytes() - wastedBytes.getAsLong()
+                ? limit + (countsRegionEnds ? limit / 8 * 3 : limit / 2) - dataBytes() - waste.bytes(countsRegionEnds)
                 : Long.MAX_VALUE;
     }
 
@@ -263,12 +270,13 @@ public final class CommandHeapGuard {
     /**
      * Checks that the heap holds the data together with what a transaction or script has overwritten. Deleting does not change that sum.
      *
-     * @param initialBytes the size of the data at the start of the transaction or script
+     * @param initialBytes the size of the data and its waste at the start of the transaction or script
      */
     void checkUndoLog(long initialBytes, long currentBytes, long undoBytes) {
         long limit = undoBytes < MIN_CHECKED_UNDO_BYTES ? Long.MAX_VALUE : limit();
         if (limit != Long.MAX_VALUE
-                && currentBytes + undoBytes > Math.max(initialBytes, limit + limit / EXCESS_DIVISOR) + limit / 8) {
+                && currentBytes + waste.bytes(true) + undoBytes
+                        > Math.max(initialBytes, limit + limit / EXCESS_DIVISOR) + limit / 8) {
             shortages++;
             lastShortageBytes = undoBytes;
             throw new LimitException(
@@ -303,6 +311,12 @@ public final class CommandHeapGuard {
     }
 
     private LimitException exceedsHeap() {
+        if (countsRegionEnds && mayExceedLimit) {
+            return new LimitException(
+                    "OOM this script needs too much memory: with what it has written, the data would fill "
+                            + (dataBytes() >> 20) + " MB of a heap of " + (heap() >> 20)
+                            + " MB. Write less at once, delete something, or start all nodes with a larger heap (-Xmx)");
+        }
         return new LimitException("OOM this command needs too much memory: together with the data ("
                 + (dataBytes() >> 20) + " MB), the limit is half of the heap, " + (heap() >> 21)
                 + " MB. Work on fewer elements, delete something, or start all nodes with a larger heap (-Xmx)");

@@ -570,7 +570,9 @@ public final class Database {
         DatabaseContents contents = all[database];
         if (contents != null) {
             recordChangeOfAllKeys(context, contents, database);
-            undoLog.onRollBack(() -> all[database] = contents, contents.estimatedBytes());
+            undoLog.onRollBack(
+                    () -> all[database] = contents,
+                    contents.estimatedBytes() + contents.wastedBytes(settings.heapSize(), true));
             all[database] = new DatabaseContents(memoryGuard, undoLog);
             select(selected);
         }
@@ -762,14 +764,14 @@ public final class Database {
         return false;
     }
 
-    private long wastedBytes() {
-        return wastedBytes(all) + (hidden == null ? 0 : wastedBytes(hidden));
+    long wastedBytes(boolean countsRegionEnds) {
+        return wastedBytes(all, countsRegionEnds) + (hidden == null ? 0 : wastedBytes(hidden, countsRegionEnds));
     }
 
-    private long wastedBytes(@Nullable DatabaseContents[] databases) {
+    private long wastedBytes(@Nullable DatabaseContents[] databases, boolean countsRegionEnds) {
         long sum = 0;
         for (DatabaseContents contents : databases) {
-            sum += contents == null ? 0 : contents.wastedBytes(settings.heapSize());
+            sum += contents == null ? 0 : contents.wastedBytes(settings.heapSize(), countsRegionEnds);
         }
         return sum;
     }

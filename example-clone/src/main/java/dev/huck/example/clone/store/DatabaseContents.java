@@ -179,8 +179,8 @@ public final class DatabaseContents {
                 + accessStats.estimatedBytes();
     }
 
-    long wastedBytes(long heapBytes) {
-        return keys.wastedBytes(heapBytes) + elements.wastedBytes(heapBytes);
+    long wastedBytes(long heapBytes, boolean countsRegionEnds) {
+        return keys.wastedBytes(heapBytes, countsRegionEnds) + elements.wastedBytes(heapBytes, countsRegionEnds);
     }
 
     /** A point-in-time view of one database. The caller must release the view. */

@@ -56,14 +56,19 @@ public final class Savepoint {
         if (exceeded != null) {
             throw new LimitException(exceeded);
         } else if (isSet()) {
-            database.memoryGuard().checkUndoLog(initialDataBytes, dataBytes, undoLog.bytes());
+            database.memoryGuard()
+                    .checkUndoLog(
+                            initialDataBytes,
+                            dataBytes,
+                            undoLog.bytes(database.settings().heapSize()));
         }
     }
 
     /** @param errorPrefix precedes the error of a limit */
     public void run(WriteHandler handler, WriteContext context, Command command, Reply reply, String errorPrefix)
             throws IOException {
-        initialDataBytes = database.estimatedBytes(); // This executes the buffered writes of earlier commands.
+        // This executes the buffered writes of earlier commands.
+        initialDataBytes = database.estimatedBytes() + database.wastedBytes(true);
         long changes = database.countChanges();
         undoLog.begin();
         undoLog.onRollBack(context.savepoint(), 0);

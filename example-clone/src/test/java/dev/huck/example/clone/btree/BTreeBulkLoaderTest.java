@@ -92,7 +92,7 @@ class BTreeBulkLoaderTest {
     void wasteOfLongValuesIsCounted() {
         written.put(number(1), new byte[600_000]);
         load();
-        assertTrue(loaded.wastedBytes(SMALL_HEAP_BYTES) > 0);
+        assertTrue(loaded.wastedBytes(SMALL_HEAP_BYTES, true) > 0);
         assertSameTrees();
     }
 
@@ -184,7 +184,7 @@ class BTreeBulkLoaderTest {
         assertEquals(expected, entries(loaded));
         assertEquals(written.size(), loaded.size());
         assertEquals(written.estimatedBytes(), loaded.estimatedBytes());
-        assertEquals(written.wastedBytes(SMALL_HEAP_BYTES), loaded.wastedBytes(SMALL_HEAP_BYTES));
+        assertEquals(written.wastedBytes(SMALL_HEAP_BYTES, true), loaded.wastedBytes(SMALL_HEAP_BYTES, true));
         for (int rank = 0; rank < expected.size(); rank++) {
             byte[] key = expected.get(rank).key().array();
             assertArrayEquals(key, loaded.nth(rank));

@@ -62,9 +62,11 @@ final class LockCommandTable {
                 .apply(spec)
                 .help("Shows a session.", "id"));
         table.read(
-                "session|list", arity(1), (context, command, reply) -> sessions.list(reply), spec -> spec.keyPrefixes(
-                                command -> List.of("/"))
-                        .help("Shows all sessions."));
+                "session|list",
+                arity(1, 5),
+                (context, command, reply) -> sessions.list(command, reply),
+                spec -> spec.keyPrefixes(command -> List.of("/"))
+                        .help("Shows all sessions, or a page of them.", "[AFTER id] [COUNT sessions]"));
 
         table.write(
                 LockFeature.HOLD_GRANTS, arity(1), withExpiry(this::holdGrants), spec -> spec.flags("admin", "audit")

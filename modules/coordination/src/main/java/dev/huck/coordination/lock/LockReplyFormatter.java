@@ -72,7 +72,7 @@ final class LockReplyFormatter {
         return fields;
     }
 
-    private Map<String, Object> session(LockSession session) {
+    Map<String, Object> session(LockSession session) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("session", session.id.toString());
         fields.put("label", session.label);
@@ -82,10 +82,6 @@ final class LockReplyFormatter {
                 "claims",
                 session.claims.stream().map(claim -> claim.primitive.path).toList());
         return fields;
-    }
-
-    List<Map<String, Object>> sessions() {
-        return locks.sessions.all().stream().map(this::session).toList();
     }
 
     /** Returns the rest of the lease in seconds, rounded up, so that 0 means expired. */

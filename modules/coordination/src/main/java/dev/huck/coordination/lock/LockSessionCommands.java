@@ -5,6 +5,8 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import java.util.Collection;
+import java.util.List;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -86,7 +88,22 @@ final class LockSessionCommands {
         reply.value(session == null ? null : formatter.sessionWithKeys(session));
     }
 
-    void list(Reply reply) {
-        reply.value(formatter.sessions());
+    /** Replies with one session at a time, because the heap may be full of them. */
+    void list(Command command, Reply reply) {
+        Collection<LockSession> sessions = locks.sessions.all();
+        int count = Integer.MAX_VALUE;
+        for (int at = 1; at < command.count(); at += 2) {
+            boolean hasValue = at + 1 < command.count();
+            if (hasValue && command.is(at, "AFTER")) {
+                sessions = locks.sessions.after(SessionIdArgument.of(command, at + 1));
+            } else if (hasValue && command.is(at, "COUNT")) {
+                count = LockArguments.count(command, at + 1, "COUNT");
+            } else {
+                throw new CommandException("ERR use SESSION LIST [AFTER id] [COUNT sessions]");
+            }
+        }
+        List<LockSession> page = sessions.stream().limit(count).toList();
+        reply.array(page.size());
+        page.forEach(session -> reply.value(formatter.session(session)));
     }
 }

@@ -58,6 +58,11 @@ final class LockSessionIndex {
     }
 
     /** Returns all sessions, ordered by id. */
+    /** Returns the sessions with a greater id, in order. */
+    Collection<LockSession> after(UUID id) {
+        return Collections.unmodifiableCollection(byId.tailMap(id, false).values());
+    }
+
     Collection<LockSession> all() {
         return Collections.unmodifiableCollection(byId.values());
     }

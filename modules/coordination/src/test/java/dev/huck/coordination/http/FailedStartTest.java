@@ -51,7 +51,7 @@ class FailedStartTest {
 
     private static Set<Thread> httpThreads() {
         return Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> thread.getName().equals("huck-http"))
+                .filter(thread -> thread.getName().equals("huck-streams"))
                 .collect(Collectors.toSet());
     }
 

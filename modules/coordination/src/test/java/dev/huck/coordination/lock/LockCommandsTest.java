@@ -208,6 +208,8 @@ class LockCommandsTest {
         assertEquals(
                 "{5} session " + one + " label one ttl 3600 left 3600 claims [1] /a/b", log.ask("SESSION GET " + one));
         assertTrue(log.ask("SESSION LIST").startsWith("[3] "));
+        String first = log.ask("SESSION LIST COUNT 1").replaceAll("(?s).*?(\\p{XDigit}{8}-[\\p{XDigit}-]{27}).*", "$1");
+        assertTrue(log.ask("SESSION LIST AFTER " + first + " COUNT 5").startsWith("[2] "));
     }
 
     @ParameterizedTest

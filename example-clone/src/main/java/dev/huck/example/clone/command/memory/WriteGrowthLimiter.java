@@ -63,7 +63,7 @@ public final class WriteGrowthLimiter {
                 isLimited = !isImport;
                 initialDataBytes = NOT_MEASURED;
                 argumentBytes = 0;
-                database.memoryGuard().setCountsWaste(!CommandVersionGate.isBeforeRedis8(context));
+                database.memoryGuard().setCountsWaste(context);
             } else {
                 if (database.savepoint().isSet()) {
                     database.savepoint().check(database.estimatedBytes());
@@ -86,7 +86,7 @@ public final class WriteGrowthLimiter {
                 isInWrite = isNested;
                 isLimited = wasLimited;
                 if (!isNested) {
-                    database.memoryGuard().setCountsWaste(false);
+                    database.memoryGuard().setCountsWaste(null);
                 }
             }
         };

@@ -3,6 +3,7 @@ package dev.huck.example.clone.command.support;
 import dev.huck.example.clone.store.CollectionFieldMap;
 import dev.huck.example.clone.store.CommandHeapGuard;
 import dev.huck.example.clone.store.Database;
+import dev.huck.example.clone.store.LimitException;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.ReadContext;
@@ -105,7 +106,7 @@ public final class RandomSampler {
     public static LongStream of(
             RandomGenerator random, long size, long count, CommandHeapGuard.AllocationCounter allocations) {
         if (count < -MAX_COUNT_WITH_REPETITIONS) {
-            throw new CommandException(
+            throw new LimitException(
                     "ERR value is out of range: at most " + MAX_COUNT_WITH_REPETITIONS + " with repetitions");
         }
         if (count < 0) {

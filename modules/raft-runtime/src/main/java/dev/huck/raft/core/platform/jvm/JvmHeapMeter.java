@@ -17,6 +17,9 @@ final class JvmHeapMeter implements HeapMeter {
 
     private final @Nullable G1ConcurrentCollection concurrent = G1ConcurrentCollection.ifEnabled(this);
 
+    private final @Nullable G1RegionWaste waste =
+            pools.stream().anyMatch(pool -> pool.getName().startsWith("G1 ")) ? new G1RegionWaste(max()) : null;
+
     @Override
     public long used() {
         long used = 0;
@@ -24,7 +27,7 @@ final class JvmHeapMeter implements HeapMeter {
             MemoryUsage usage = pool.getUsage();
             used += usage == null ? 0 : usage.getUsed();
         }
-        return used;
+        return waste == null ? used : used + waste.at(used);
     }
 
     @Override
@@ -50,6 +53,9 @@ final class JvmHeapMeter implements HeapMeter {
             ManagementFactory.getMemoryMXBean().gc();
         } else {
             concurrent.run();
+        }
+        if (waste != null) {
+            waste.invalidate();
         }
     }
 

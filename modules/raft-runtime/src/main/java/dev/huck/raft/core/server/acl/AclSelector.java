@@ -40,9 +40,23 @@ record AclSelector(
     /** The flags of Redis's key specifications that mean that a command modifies the key. */
     private static final Set<String> WRITE_ACCESS_FLAGS = Set.of("insert", "update", "delete");
 
+    private static final int SELECTOR_BYTES = 1024;
+    private static final int PATTERN_BYTES = 128;
+
     AclSelector {
         keys = List.copyOf(keys);
         channels = List.copyOf(channels);
+    }
+
+    /** Estimates the memory of this selector. A pattern of keys is kept as text and as bytes. */
+    long bytes() {
+        return SELECTOR_BYTES
+                + keys.stream()
+                        .mapToLong(key -> PATTERN_BYTES + 2L * key.text().length())
+                        .sum()
+                + channels.stream()
+                        .mapToLong(channel -> PATTERN_BYTES + (long) channel.length())
+                        .sum();
     }
 
     boolean allowsAll() {

@@ -101,6 +101,14 @@ public record AclUserTable(SortedMap<String, AclUser> users, List<String> latest
         return new AclUserTable(users);
     }
 
+    /** Estimates the memory of the users. Takes time in proportion to their patterns. */
+    public long bytes() {
+        return users.values().stream()
+                .flatMap(user -> Stream.concat(Stream.of(user.root()), user.selectors().stream()))
+                .mapToLong(AclSelector::bytes)
+                .sum();
+    }
+
     /** Returns the table as lines of text that {@link #of(List)} parses. */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();

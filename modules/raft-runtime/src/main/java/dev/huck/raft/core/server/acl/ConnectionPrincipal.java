@@ -242,7 +242,7 @@ public final class ConnectionPrincipal {
             return null;
         }
         authenticator.recordDenial(denial, inTransaction.getAsBoolean(), name(), description);
-        return denial.error(name());
+        return denial.error(new String(Latin1Strings.bytes(name()), StandardCharsets.UTF_8));
     }
 
     private @Nullable AclDenial check(@Nullable CommandSpec spec, Command command, AclScope scope) {

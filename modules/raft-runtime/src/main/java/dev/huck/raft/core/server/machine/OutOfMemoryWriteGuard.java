@@ -44,6 +44,15 @@ public final class OutOfMemoryWriteGuard {
             "the heap is full, and this command is not known to free memory; nothing was done: delete something, start all nodes"
                     + " with a larger heap (-Xmx), or send CONFIG SET admit-when-full and the command's name to each node";
 
+    private static final String TOO_MANY_USERS =
+            "OOM the users fill a tenth of the heap: delete some, or start all nodes with a larger heap (-Xmx)";
+
+    /** A starting node holds its users several times, and each group has a copy. */
+    private static final int USERS_DIVISOR = 7;
+
+    /** A shorter change of an existing user is always accepted, so that the user can be locked out. */
+    private static final int MAX_SMALL_USER_CHANGE_BYTES = 512;
+
     private static final String TOO_LONG =
             "OOM this command is too long for the free part of the heap: send less at once, delete something, or start all"
                     + " nodes with a larger heap (-Xmx)";
@@ -127,6 +136,12 @@ public final class OutOfMemoryWriteGuard {
         if (heap != null && heap.wasFull() && proposes.getAsBoolean() && heap.isFull(applied)) {
             return rejectionInFullHeap(heap, write);
         }
+        if (heap != null
+                && account != null
+                && account.userBytes() > heap.limitBytes() / USERS_DIVISOR
+                && addsUser(write)) {
+            return TOO_MANY_USERS;
+        }
         if (heap != null && heap.isLongWrite(write.encodedLength()) && proposes.getAsBoolean()) {
             String error = ifGrowing(write, TOO_LONG, TOO_LONG_IN_SESSION);
             HeapMonitor.Room room = error == null ? HeapMonitor.Room.ENOUGH : heap.roomFor(write.encodedLength());
@@ -158,7 +173,8 @@ public final class OutOfMemoryWriteGuard {
         return InternalLogCommands.isUserChange(command)
                 && command.count() > 2
                 && command.is(1, "set")
-                && state.clients().users().get().get(Latin1Strings.of(command.bytes(2))) == null;
+                && (command.encodedLength() > MAX_SMALL_USER_CHANGE_BYTES
+                        || state.clients().users().get().get(Latin1Strings.of(command.bytes(2))) == null);
     }
 
     private boolean freesMemory(Command command, List<CommandSpec> specs) {

@@ -7,6 +7,7 @@ import dev.huck.raft.api.MemoryAccount;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.platform.jvm.HeapMonitor;
 import dev.huck.raft.core.platform.jvm.MemoryAccounts;
+import dev.huck.raft.core.server.acl.AclUserTable;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +17,6 @@ import java.util.concurrent.TimeUnit;
 /** Measures what one replica holds in the heap, shortly after it has applied entries. State machine thread only, unless stated otherwise. */
 public final class ReplicaMemoryAccount implements MemoryAccounts.Replica {
     private static final long SAMPLE_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final int BYTES_PER_USER = 1 << 10;
 
     private final String group;
     private final HeapMonitor heap;
@@ -24,6 +24,8 @@ public final class ReplicaMemoryAccount implements MemoryAccounts.Replica {
     private final EventThread thread;
     private final InternalClients clients;
     private volatile Map<String, Long> memoryByKind = Map.of();
+    private AclUserTable measuredUsers = AclUserTable.EMPTY;
+    private volatile long userBytes;
     private boolean isSampleScheduled;
     private boolean isTrimming;
 
@@ -54,7 +56,12 @@ public final class ReplicaMemoryAccount implements MemoryAccounts.Replica {
         sizes.put("exactly-once", own.sessions().bytes());
         sizes.put("blocked", own.blockedCommands().bytes());
         sizes.put("events", own.feed().events().bytes());
-        sizes.put("users", (long) BYTES_PER_USER * own.users().get().users().size());
+        AclUserTable users = own.users().get();
+        if (!users.isSame(measuredUsers)) {
+            measuredUsers = users;
+            userBytes = users.bytes();
+        }
+        sizes.put("users", userBytes);
         account().ifPresent(account -> account.memoryByKind()
                 .forEach((kind, bytes) -> sizes.merge(kind, bytes, Long::sum)));
         sizes.values().removeIf(bytes -> bytes == 0);
@@ -62,6 +69,11 @@ public final class ReplicaMemoryAccount implements MemoryAccounts.Replica {
         if (sizes.containsKey(MemoryAccount.HISTORY)) {
             heap.limitHistories();
         }
+    }
+
+    /** Returns the memory of the users at the last sample. Thread-safe. */
+    long userBytes() {
+        return userBytes;
     }
 
     private Optional<MemoryAccount> account() {
