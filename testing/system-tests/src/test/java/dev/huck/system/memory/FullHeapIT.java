@@ -60,6 +60,25 @@ class FullHeapIT {
     }
 
     @Test
+    void valuesThatLeaveAThirdOfEachRegionEmptyAreRefusedInTime(@TempDir Path folder) throws Exception {
+        try (ClusterProcesses own = ClusterProcesses.withStableLeader(folder)) {
+            own.jvm("-XX:+UseG1GC -XX:TieredStopAtLevel=1 -Xmx128m");
+            NodeProcess node = own.grow(1).awaitLeader();
+            String value = "v".repeat(350_000);
+            long keys = 0;
+            Object reply;
+            while ("OK".equals(reply = node.ask("SET", "key" + keys, value))) {
+                keys++;
+            }
+            assertTrue(String.valueOf(reply).contains("OOM "), String.valueOf(reply));
+
+            node.kill();
+            node.start();
+            assertEquals(keys, node.askWithRetry("DBSIZE"));
+        }
+    }
+
+    @Test
     void writingScriptsAreRefusedWhenTheHeapIsFull(@TempDir Path folder) throws Exception {
         new DataOutgrowsHeapIT().writingScriptsAreRefusedWhenTheHeapIsFull(Layout.ONE_GROUP, Engine.HUCK, folder);
     }
