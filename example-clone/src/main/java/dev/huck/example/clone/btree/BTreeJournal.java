@@ -17,7 +17,7 @@ final class BTreeJournal {
 
     /** @param value null if the key did not exist */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Change(byte[] key, byte @Nullable [] value, boolean isMarked) {}
+    private record Change(byte[] key, byte @Nullable [] value, boolean isMarked, boolean isRemoval) {}
 
     private final CopyOnWriteBTree tree;
     private final List<Change> listed = new ArrayList<>();
@@ -42,9 +42,18 @@ final class BTreeJournal {
     }
 
     /** @param value what the key holds before a change; null if it does not exist */
-    void add(byte[] key, byte @Nullable [] value, boolean isMarked) {
-        listed.add(new Change(key, value, isMarked));
-        listedBytes += LISTED_OVERHEAD_BYTES + (long) key.length + (value == null ? 0 : value.length);
+    void beforeWrite(byte[] key, byte @Nullable [] value, boolean isMarked) {
+        add(new Change(key, value, isMarked, false));
+    }
+
+    void beforeRemove(byte[] key, byte[] value, boolean isMarked) {
+        add(new Change(key, value, isMarked, true));
+    }
+
+    private void add(Change change) {
+        listed.add(change);
+        listedBytes +=
+                LISTED_OVERHEAD_BYTES + (long) change.key.length + (change.value == null ? 0 : change.value.length);
         if (listedBytes > MAX_LISTED_BYTES) {
             moveToTrees();
         }
@@ -54,7 +63,9 @@ final class BTreeJournal {
         added = added == null ? new CopyOnWriteBTree() : added;
         replaced = replaced == null ? new CopyOnWriteBTree() : replaced;
         for (Change change : listed) {
-            if (added.get(change.key) != null || replaced.contains(change.key)) {
+            // A key that was added and is removed again needs no record.
+            boolean wasAdded = (change.isRemoval ? added.remove(change.key) : added.get(change.key)) != null;
+            if (wasAdded || replaced.contains(change.key)) {
                 continue;
             }
             if (change.value == null) {

@@ -344,7 +344,7 @@ public final class CopyOnWriteBTree implements ReadableBTree {
     /** @param at the result of {@link BTreeNodeKeys#find} in the key's leaf */
     private void beforeWrite(byte[] key, BTreeLeafNode leaf, int at) {
         if (isRecorded(key)) {
-            journal().add(key, at < 0 ? null : leaf.values.get(at), at >= 0 && leaf.isMarked(at));
+            journal().beforeWrite(key, at < 0 ? null : leaf.values.get(at), at >= 0 && leaf.isMarked(at));
         }
     }
 
@@ -524,7 +524,7 @@ public final class CopyOnWriteBTree implements ReadableBTree {
             return null;
         }
         if (isRecorded(key)) {
-            journal().add(key, value, marked);
+            journal().beforeRemove(key, value, marked);
         }
         beginChange();
         root = writable(root);
@@ -544,7 +544,7 @@ public final class CopyOnWriteBTree implements ReadableBTree {
      */
     void remove(byte[] from, byte[] to) {
         if (isRecorded(from)) {
-            drain(from, to, (key, value, mark) -> journal().add(key, value, mark));
+            drain(from, to, (key, value, mark) -> journal().beforeRemove(key, value, mark));
         } else {
             removeRange(from, to);
         }
@@ -630,7 +630,7 @@ public final class CopyOnWriteBTree implements ReadableBTree {
     /** Removes all entries, in constant time unless the undo log records. */
     public void clear() {
         if (undoLog.isRecording()) {
-            drain(new byte[0], null, (key, value, mark) -> journal().add(key, value, mark));
+            drain(new byte[0], null, (key, value, mark) -> journal().beforeRemove(key, value, mark));
         }
         flushWrites();
         prefetched = null;

@@ -60,7 +60,7 @@ class EveryWriteIT {
                 }
                 assertEquals("OK", node.askWithRetry("RAFT", "GROUP", "DROP", "g" + groups));
                 Await.until("the heap has room after " + write.name(), () -> !health(node)
-                        .contains("heap_full"));
+                        .contains("refuse writes"));
             }
             System.out.println(server + ": repeated " + repeated + "; refused " + refused);
             assertTrue(repeated.size() >= leastCommands, repeated::toString);
@@ -91,7 +91,7 @@ class EveryWriteIT {
 
     private void checkFullNode(NodeProcess node, String command, boolean restarts) throws Exception {
         Await.until("the health reports the heap after " + command, () -> health(node)
-                .contains("heap_"));
+                .contains("The heap of node"));
         if (restarts) {
             node.kill();
             node.start();

@@ -15,6 +15,7 @@ final class WriteTemplate {
     private static final int TRIALS = 400;
     private static final String LONG = "x".repeat(20_000);
     private static final String SHORT = "x".repeat(200);
+    private static final String NAME = "x".repeat(90);
     private static final String LABEL = "x".repeat(1000);
 
     /** A {@code %} stands for a new number. */
@@ -23,6 +24,7 @@ final class WriteTemplate {
             "%" + LONG,
             "%" + LONG,
             "%" + LABEL,
+            "%" + NAME,
             "/%" + SHORT,
             "/%" + SHORT,
             "1",
@@ -106,7 +108,7 @@ final class WriteTemplate {
             syntax.arguments().forEach(argument -> add(list(argument), random, words));
             WriteTemplate template = new WriteTemplate(words);
             template.number += trial * 10L;
-            if (template.bytes() > (best == null ? SHORT.length() : best.bytes())
+            if (template.bytes() > (best == null ? NAME.length() : best.bytes())
                     && client.pipeline(List.of(template.next(), template.next())).stream()
                             .noneMatch(RespTestClient.ErrorReply.class::isInstance)) {
                 best = template;
