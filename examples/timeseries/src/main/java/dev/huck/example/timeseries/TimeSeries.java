@@ -133,9 +133,9 @@ public class TimeSeries implements Machine {
     }
 
     private void retain(WriteContext context, Command command, Reply reply) {
-        series.computeIfAbsent(command.string(0), none -> new Series())
-                .retain(command.integer(1) * Series.SECOND, context);
-        schedule();
+        Series changed = series.computeIfAbsent(command.string(0), none -> new Series());
+        changed.retain(command.integer(1) * Series.SECOND, context);
+        nextTick = Math.min(nextTick, changed.nextExpiry());
         reply.ok();
     }
 

@@ -99,7 +99,7 @@ class EveryWriteIT {
                 assertTrue(node.isAlive(), () -> "no restart after " + command);
                 try (RespTestClient client = new RespTestClient(node.port())) {
                     client.call("RAFT", "GROUP", "USE", "g" + groups);
-                    return client.call("BARRIER") instanceof String;
+                    return client.call("RAFT", "SESSION", "OPEN") instanceof Long;
                 }
             });
         }

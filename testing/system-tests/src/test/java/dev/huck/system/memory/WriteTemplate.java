@@ -123,8 +123,11 @@ final class WriteTemplate {
     private static void add(List<?> argument, Random random, List<String> words) {
         String name = String.valueOf(field(argument, "name"));
         Object token = field(argument, "token");
-        boolean waits = "WAIT".equals(token) || "BLOCK".equals(token);
-        if (list(field(argument, "flags")).contains("optional") && (waits || random.nextInt(4) > 0)) {
+        if ("WAIT".equals(token)) {
+            words.addAll(List.of("WAIT", "0"));
+            return;
+        }
+        if (list(field(argument, "flags")).contains("optional") && ("BLOCK".equals(token) || random.nextInt(4) > 0)) {
             return;
         }
         if (token != null) {

@@ -4,6 +4,7 @@ import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.core.server.machine.AppliedWriteContext;
 import dev.huck.raft.core.server.machine.InternalClients;
