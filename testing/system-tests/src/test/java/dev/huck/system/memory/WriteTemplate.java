@@ -74,7 +74,9 @@ final class WriteTemplate {
             List<?> info = list(list(node.ask("COMMAND", "INFO", name)).get(0));
             List<?> flags = list(info.get(2));
             boolean isWrite = flags.contains("write") || list(info.get(6)).contains("@scripting");
+            boolean waitsForOthers = name.toString().matches("barrier\\|(await|enter)");
             if (isWrite
+                    && !waitsForOthers
                     && !flags.contains("admin")
                     && !flags.contains("internal")
                     && list(info.get(9)).isEmpty()) {
