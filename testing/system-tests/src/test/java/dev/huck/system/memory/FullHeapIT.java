@@ -66,9 +66,10 @@ class FullHeapIT {
             NodeProcess node = own.grow(1).awaitLeader();
             String value = "v".repeat(350_000);
             long keys = 0;
-            Object reply;
-            while ("OK".equals(reply = node.ask("SET", "key" + keys, value))) {
+            Object reply = node.ask("SET", "key0", value);
+            while ("OK".equals(reply)) {
                 keys++;
+                reply = node.ask("SET", "key" + keys, value);
             }
             assertTrue(String.valueOf(reply).contains("OOM "), String.valueOf(reply));
 
