@@ -147,11 +147,13 @@ class CloneStormTest {
     }
 
     @Test
+    @Tag("long")
     void simulationDetectsMissedInvalidationOfAnExpiredKey() {
         assertValueStaysStale(ClonePlantedBugs.omitsKeyReport("expired"));
     }
 
     @Test
+    @Tag("long")
     void simulationDetectsMissedInvalidationOfAKeyThatAScriptHasRead() {
         assertValueStaysStale(ClonePlantedBugs.omitsKeyReport("nestedCommand"));
     }
@@ -257,21 +259,25 @@ class CloneStormTest {
     }
 
     @Test
+    @Tag("long")
     void simulationDetectsExpiryByEachNodesLocalClock() {
         assertNodesDiffer(ClonePlantedBugs.expiresByItsOwnClock());
     }
 
     @Test
+    @Tag("long")
     void simulationDetectsHashFieldThatExpiresByEachNodesLocalClock() {
         assertNodesDiffer(ClonePlantedBugs.expiresFieldsByItsOwnClock());
     }
 
     @Test
+    @Tag("long")
     void simulationDetectsScriptThatReadsEachNodesLocalClock() {
         assertNodesDiffer(ClonePlantedBugs.showsScriptsItsOwnClock());
     }
 
     @Test
+    @Tag("long")
     void simulationDetectsEvictionThatEachNodeDecidesIndependently() {
         assertNodesDiffer(ClonePlantedBugs.evictsWithLocalRandomness());
     }

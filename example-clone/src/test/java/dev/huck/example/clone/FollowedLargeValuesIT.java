@@ -113,7 +113,7 @@ class FollowedLargeValuesIT {
     }
 
     @Test
-    @Tag("ci")
+    @Tag("long")
     void writesWithTheLargestEffectsDoNotDependOnFollowers() throws Exception {
         run(
                 0,

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests when {@code follow} takes a new copy, and when it refuses. The clusters run in this process, and have one node each. */
-@Tag("ci")
+@Tag("long")
 class StandbyIT {
     @TempDir
     Path folder;
@@ -301,7 +301,6 @@ class StandbyIT {
     }
 
     @Test
-    @Tag("long")
     void restoreOfAStandbysShardLosesNoWriteOfAnotherShard() throws Exception {
         TestCluster source = start(2);
         TestCluster standby = start(2);

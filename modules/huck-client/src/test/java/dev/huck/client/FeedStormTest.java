@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reads the feed from changing nodes of simulated clusters with faults. */
-@Tag("ci")
+@Tag("long")
 class FeedStormTest {
     private long eventsRead;
 

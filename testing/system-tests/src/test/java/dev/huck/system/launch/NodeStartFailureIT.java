@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a node that cannot start prints one clear line, exits with the matching code, and damages no files. */
-@Tag("ci")
+@Tag("long")
 class NodeStartFailureIT {
     @TempDir
     Path folder;
