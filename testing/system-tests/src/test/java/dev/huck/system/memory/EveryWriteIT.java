@@ -62,7 +62,6 @@ class EveryWriteIT {
                 Await.until("the heap has room after " + write.name(), () -> !health(node)
                         .contains("refuse writes"));
             }
-            System.out.println(server + ": repeated " + repeated + "; refused " + refused);
             assertTrue(repeated.size() >= leastCommands, repeated::toString);
         }
     }

@@ -80,6 +80,23 @@ class FullHeapIT {
     }
 
     @Test
+    void usersAreRefusedWhileTheNodeCanStillRestartWithThem(@TempDir Path folder) throws Exception {
+        try (ClusterProcesses own = ClusterProcesses.withStableLeader(folder, "--durability", "low")) {
+            own.jvm(SMALL_HEAP_FLAGS);
+            NodeProcess node = own.grow(1).awaitLeader();
+            Object reply = "OK";
+            for (int user = 0; "OK".equals(reply); user++) {
+                reply = node.ask("ACL", "SETUSER", "u" + user, "~" + user + "x".repeat(20_000));
+            }
+            assertTrue(String.valueOf(reply).contains("OOM the users fill"), String.valueOf(reply));
+            node.kill();
+            node.start();
+            assertEquals("OK", node.askWithRetry("ACL", "SETUSER", "u0", "off"));
+            assertEquals(1L, node.askWithRetry("ACL", "DELUSER", "u0"));
+        }
+    }
+
+    @Test
     void writingScriptsAreRefusedWhenTheHeapIsFull(@TempDir Path folder) throws Exception {
         new DataOutgrowsHeapIT().writingScriptsAreRefusedWhenTheHeapIsFull(Layout.ONE_GROUP, Engine.HUCK, folder);
     }

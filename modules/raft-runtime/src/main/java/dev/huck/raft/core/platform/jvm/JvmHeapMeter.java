@@ -15,6 +15,9 @@ final class JvmHeapMeter implements HeapMeter {
             .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
             .toList();
 
+    /** Kept, because a pool takes about a microsecond to report its usage. */
+    private final long max = max(pools);
+
     private final @Nullable G1ConcurrentCollection concurrent = G1ConcurrentCollection.ifEnabled(this);
 
     private final @Nullable G1RegionWaste waste =
@@ -32,6 +35,10 @@ final class JvmHeapMeter implements HeapMeter {
 
     @Override
     public long max() {
+        return max;
+    }
+
+    private static long max(List<MemoryPoolMXBean> pools) {
         long most = 0;
         for (MemoryPoolMXBean pool : pools) {
             MemoryUsage usage = pool.getUsage();
