@@ -2,7 +2,7 @@
 FROM maven:3-eclipse-temurin-17 AS build
 WORKDIR /huck
 COPY . .
-RUN mvn -B -ntp -pl example-clone,modules/coordination,modules/huck-log -am -Dmaven.test.skip=true package
+RUN mvn -B -ntp -pl example-clone,apps/coordination,apps/huck-log -am -Dmaven.test.skip=true package
 
 FROM eclipse-temurin:17-jre
 # The chart's hooks need these programs.
@@ -10,14 +10,14 @@ RUN apt-get update && apt-get install -y --no-install-recommends curl jq redis-t
 RUN useradd --system --uid 7481 huck && install -d -o huck /data /backups && ln -s /opt/huck-log/bin/huck-log /usr/local/bin/
 COPY --from=build /huck/bin/coordinator /opt/huck/bin/
 COPY --from=build /huck/bin/lib /opt/huck/bin/lib
-COPY --from=build /huck/modules/coordination/target/app/lib /opt/huck/lib
+COPY --from=build /huck/apps/coordination/target/app/lib /opt/huck/lib
 COPY --from=build /huck/deploy/image/huck-pod /huck/deploy/image/huck-rollout /opt/huck/bin/
 COPY --from=build /huck/bin/clone /opt/huck-clone/bin/
 COPY --from=build /huck/bin/lib /opt/huck-clone/bin/lib
 COPY --from=build /huck/example-clone/target/app /opt/huck-clone
 COPY --from=build /huck/bin/huck-log /opt/huck-log/bin/
 COPY --from=build /huck/bin/lib /opt/huck-log/bin/lib
-COPY --from=build /huck/modules/huck-log/target/app /opt/huck-log
+COPY --from=build /huck/apps/huck-log/target/app /opt/huck-log
 COPY --from=build /huck/LICENSE /huck/NOTICE /opt/huck/
 COPY --from=build /huck/deploy/licenses /opt/huck/licenses
 USER 7481

@@ -9,7 +9,7 @@
     <groupId>dev.huck</groupId>
     <artifactId>huck-bom</artifactId>
     <version>2.0.0-SNAPSHOT</version>
-    <relativePath>modules/huck-bom/pom.xml</relativePath>
+    <relativePath>library/huck-bom/pom.xml</relativePath>
   </parent>
 
   <artifactId>huck-parent</artifactId>
@@ -18,34 +18,34 @@
   <name>Huck</name>
   <description>Make any Java data structure a fault-tolerant cluster, with Raft and the Redis protocol.</description>
   <modules>
-    <module>modules/huck-bom</module>
+    <module>library/huck-bom</module>
     <module>raft-api</module>
-    <module>modules/raft-runtime</module>
+    <module>library/raft-runtime</module>
     <module>raft-core</module>
-    <module>modules/log-segment</module>
+    <module>plugins/log-segment</module>
     <module>log-lmdb</module>
     <module>log-chronicle</module>
     <module>transport-redcon</module>
-    <module>modules/script-lua</module>
-    <module>modules/backup-s3</module>
-    <module>testing/raft-testkit</module>
-    <module>modules/huck-log</module>
-    <module>modules/service-http</module>
-    <module>modules/clone-page</module>
-    <module>modules/discovery-mdns</module>
-    <module>modules/huck-metrics</module>
-    <module>modules/huck-server</module>
-    <module>modules/raft-json</module>
-    <module>modules/huck-client</module>
+    <module>apps/script-lua</module>
+    <module>plugins/backup-s3</module>
+    <module>library/raft-testkit</module>
+    <module>apps/huck-log</module>
+    <module>plugins/service-http</module>
+    <module>apps/clone-page</module>
+    <module>plugins/discovery-mdns</module>
+    <module>plugins/huck-metrics</module>
+    <module>library/huck-server</module>
+    <module>library/raft-json</module>
+    <module>library/huck-client</module>
     <module>testing/harness</module>
-    <module>modules/huck-spring-boot-starter</module>
+    <module>library/huck-spring-boot-starter</module>
     <module>example-clone</module>
     <module>testing/system-tests</module>
     <module>examples/ticket</module>
-    <module>modules/engine-ratis</module>
+    <module>plugins/engine-ratis</module>
     <module>examples/timeseries</module>
     <module>examples/kvdb</module>
-    <module>modules/coordination</module>
+    <module>apps/coordination</module>
     <module>examples/guide</module>
     <module>bench</module>
     <module>bench/parts</module>
@@ -158,7 +158,7 @@
     <pitest.version>1.30.2</pitest.version>
     <pitest-junit5-plugin.version>1.2.3</pitest-junit5-plugin.version>
 
-    <!-- Plugin versions. The plugins that also run on the BOM are in modules/huck-bom/pom.xml. Newer versions of the
+    <!-- Plugin versions. The plugins that also run on the BOM are in library/huck-bom/pom.xml. Newer versions of the
          exec and license plugins do not run on Maven 3.8.7, which Debian 12 has. -->
     <cyclonedx-maven-plugin.version>2.9.3</cyclonedx-maven-plugin.version>
     <exec-maven-plugin.version>3.6.4</exec-maven-plugin.version>
@@ -959,7 +959,7 @@
       </build>
     </profile>
     <!-- mvn -Prelease: the published modules with sources, javadoc, licences and bills of materials, as a signed Maven
-         repository in target/release. The rest of this profile is in modules/huck-bom/pom.xml. -->
+         repository in target/release. The rest of this profile is in library/huck-bom/pom.xml. -->
     <profile>
       <id>release</id>
       <properties>

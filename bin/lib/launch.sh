@@ -158,7 +158,7 @@ is_built() {
 # updates its folder's time.
 stale() {
   is_built || return 0
-  local sources=("$root/pom.xml" "$root/modules/huck-bom/pom.xml") part
+  local sources=("$root/pom.xml" "$root/library/huck-bom/pom.xml") part
   while read -r part; do
     if has_jar "$part"; then
       sources+=("$root/$part/pom.xml" "$root/$part/src/main")

@@ -46,7 +46,7 @@
     </fileSet>
     <!-- The coordinator's jars are not in lib, where every other program would find and serve its HTTP resources. -->
     <fileSet>
-      <directory>${project.basedir}/../modules/coordination/target/app/lib</directory>
+      <directory>${project.basedir}/../apps/coordination/target/app/lib</directory>
       <outputDirectory>coordinator/lib</outputDirectory>
     </fileSet>
     <fileSet>

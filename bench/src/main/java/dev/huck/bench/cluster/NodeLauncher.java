@@ -51,7 +51,7 @@ public final class NodeLauncher {
 
     /** Returns the folder in which the same checkout has the jars of the {@code ratis} engine, if they are built. */
     Path ratisJars() {
-        return folder().resolveSibling(Path.of("modules", "engine-ratis", "target", "app", "lib"));
+        return folder().resolveSibling(Path.of("plugins", "engine-ratis", "target", "app", "lib"));
     }
 
     /** Builds the program if it is missing or outdated, and returns its version. */

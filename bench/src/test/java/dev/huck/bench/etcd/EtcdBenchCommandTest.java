@@ -28,7 +28,7 @@ class EtcdBenchCommandTest {
     @Tag("long")
     void etcdAndCoordinatorAreMeasuredWithEachLoad() {
         Path home = Path.of("..").toAbsolutePath().normalize();
-        assumeTrue(Files.isDirectory(home.resolve("modules/coordination/target/app/lib")), "no packaged coordinator");
+        assumeTrue(Files.isDirectory(home.resolve("apps/coordination/target/app/lib")), "no packaged coordinator");
         assumeTrue(
                 !BenchmarkHost.firstOutputLine("etcd", "--version").equals(BenchmarkHost.UNKNOWN),
                 "no etcd on the PATH");

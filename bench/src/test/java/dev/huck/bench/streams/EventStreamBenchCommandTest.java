@@ -27,7 +27,7 @@ class EventStreamBenchCommandTest {
     @Tag("long")
     void allEventStreamsReceiveAllChanges() {
         Path home = Path.of("..").toAbsolutePath().normalize();
-        assumeTrue(Files.isDirectory(home.resolve("modules/coordination/target/app/lib")), "no packaged coordinator");
+        assumeTrue(Files.isDirectory(home.resolve("apps/coordination/target/app/lib")), "no packaged coordinator");
         StringWriter said = new StringWriter();
         CommandLine line = new CommandLine(new EventStreamBenchCommand()).setOut(new PrintWriter(said));
         String data = folder.resolve("run").toString();

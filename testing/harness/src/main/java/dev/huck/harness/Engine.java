@@ -31,9 +31,9 @@ public enum Engine {
         if (this == HUCK) {
             return new ClusterProcesses(folder, locator, options);
         }
-        Path jars = RepositoryPaths.resolve("modules/engine-ratis/target/app/lib");
+        Path jars = RepositoryPaths.resolve("plugins/engine-ratis/target/app/lib");
         if (!Files.isDirectory(jars)) {
-            RequiredPrograms.skip("modules/engine-ratis has not been built");
+            RequiredPrograms.skip("plugins/engine-ratis has not been built");
         }
         return new ClusterProcesses(
                 folder,

@@ -100,7 +100,7 @@ class DataDirectoryCompatibilityIT {
         }
         if (name.equals(RATIS)) {
             node.withOption("--engine", "ratis")
-                    .extraJars(RepositoryPaths.resolve("modules/engine-ratis/target/app/lib"));
+                    .extraJars(RepositoryPaths.resolve("plugins/engine-ratis/target/app/lib"));
         } else if (name.equals("clone-shards")) {
             node.withOption("--shards", "3");
         }

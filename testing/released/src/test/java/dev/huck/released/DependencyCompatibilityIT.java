@@ -26,7 +26,7 @@ class DependencyCompatibilityIT {
     /** Without {@code raft-core}, a program with a log store could not open its directory any more. */
     @Test
     void ratisEngineStillBringsItsReleasedDependencies() throws Exception {
-        List<String> current = modulesOf(RepositoryPaths.resolve("modules/engine-ratis/pom.xml"));
+        List<String> current = modulesOf(RepositoryPaths.resolve("plugins/engine-ratis/pom.xml"));
         Path engine = RecordedReleaseFiles.newestWithCommittedJars().folder().resolve(RecordedReleaseFiles.RATIS_JAR);
         try (FileSystem jar = FileSystems.newFileSystem(engine)) {
             List<String> released = modulesOf(jar.getPath("META-INF/maven/dev.huck/engine-ratis/pom.xml"));

@@ -169,7 +169,7 @@ record RecordedReleaseFiles(Path folder) {
 
     /** Returns the jars of Apache Ratis. All releases have the version that the current build has. */
     static List<Path> ratisLibraries() {
-        return list(RepositoryPaths.resolve("modules/engine-ratis/target/app/lib")).stream()
+        return list(RepositoryPaths.resolve("plugins/engine-ratis/target/app/lib")).stream()
                 .filter(jar -> baseName(jar).startsWith("ratis-"))
                 .toList();
     }

@@ -22,7 +22,7 @@ class ThirdPartyNoticeIT {
     private static final Pattern ENTRY = Pattern.compile("(?m)^(\\S+)\\* +(\\S+\\.txt) ");
 
     @ParameterizedTest
-    @ValueSource(strings = {"example-clone", "modules/huck-log", "modules/coordination"})
+    @ValueSource(strings = {"example-clone", "apps/huck-log", "apps/coordination"})
     void everyLibraryOfAProgramHasALicenceText(String module) throws IOException {
         List<MatchResult> entries = ENTRY.matcher(Files.readString(RepositoryPaths.resolve("NOTICE")))
                 .results()

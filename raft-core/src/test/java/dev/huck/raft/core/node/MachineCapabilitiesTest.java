@@ -46,7 +46,7 @@ class MachineCapabilitiesTest {
 
     @Test
     void noBundledServerUsesAnInternalInterface() throws IOException {
-        Predicate<String> isServer = module -> module.startsWith("example") || module.equals("modules/coordination");
+        Predicate<String> isServer = module -> module.startsWith("example") || module.equals("apps/coordination");
         assertFalse(find(INTERNAL_TYPE, isServer, name -> true).isEmpty(), "the servers' sources were not found");
         assertEquals(
                 List.of(),

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** The main sources and classes of raft-core and raft-runtime, for the tests of rules that hold in both. */
 public final class EngineSources {
     private static final List<Path> FOLDERS =
-            List.of(Path.of("src/main/java"), Path.of("../modules/raft-runtime/src/main/java"));
+            List.of(Path.of("src/main/java"), Path.of("../library/raft-runtime/src/main/java"));
 
     private EngineSources() {}
 

@@ -33,7 +33,7 @@ class ReadmeTest {
         String page = Files.readString(FIRST_SERVICE);
         int start = page.indexOf("```xml\n");
         String pom = page.substring(start, page.indexOf("```", start + 1));
-        String bom = Files.readString(PROJECT.resolve("modules/huck-bom/pom.xml"));
+        String bom = Files.readString(PROJECT.resolve("library/huck-bom/pom.xml"));
         Matcher version = Pattern.compile("<artifactId>huck-bom</artifactId>\\s*<version>(.*?)</version>")
                 .matcher(bom);
         assertTrue(version.find() && pom.contains(version.group(1)), "the first service's pom.xml has another version");

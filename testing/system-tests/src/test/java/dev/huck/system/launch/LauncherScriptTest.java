@@ -54,13 +54,13 @@ class LauncherScriptTest {
             Files.copy(BIN.resolve(file), root.resolve("bin").resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
         }
         StringBuilder modules = new StringBuilder();
-        for (String module : List.of("modules/engine", "testing/raft-testkit", "example-clone")) {
+        for (String module : List.of("library/engine", "library/raft-testkit", "example-clone")) {
             modules.append("    <module>").append(module).append("</module>\n");
             Files.createDirectories(root.resolve(module).resolve("src/main/java"));
             Files.writeString(
                     root.resolve(module).resolve("pom.xml"),
                     "    <artifactId>parent</artifactId>\n  <artifactId>%s</artifactId>\n"
-                            .formatted(module.replace("modules/engine", "raft-core")
+                            .formatted(module.replace("library/engine", "raft-core")
                                     .replace("testing/", "")));
         }
         Files.writeString(root.resolve("pom.xml"), modules);
@@ -74,7 +74,7 @@ class LauncherScriptTest {
                 mkdir '%2$s/building' || echo overlapping >> '%1$s'
                 sleep 0.2
                 rmdir '%2$s/building'
-                for module in example-clone testing/raft-testkit; do
+                for module in example-clone library/raft-testkit; do
                   case " $* " in *" $module "*) lib='%2$s'/$module/target/app/lib; mkdir -p "$lib"; touch "$lib/raft-core-1.jar" "$lib/${module#*/}-1.jar";; esac
                 done
                 """
@@ -143,7 +143,7 @@ class LauncherScriptTest {
     @Test
     void changedSourceInUnusedModuleTriggersNoRebuild() throws Exception {
         run(folder, List.of(root.resolve("bin/clone").toString()));
-        Path source = Files.writeString(root.resolve("testing/raft-testkit/src/main/java/B.java"), "class B {}");
+        Path source = Files.writeString(root.resolve("library/raft-testkit/src/main/java/B.java"), "class B {}");
         Files.setLastModifiedTime(source, FileTime.from(Instant.now().plusSeconds(1)));
         run(folder, List.of(root.resolve("bin/clone").toString()));
         assertEquals(1, builds());
@@ -157,11 +157,11 @@ class LauncherScriptTest {
     @ValueSource(
             strings = {
                 "example-clone",
-                "modules/coordination",
+                "apps/coordination",
                 "examples/ticket",
                 "examples/timeseries",
                 "examples/kvdb",
-                "modules/huck-log"
+                "apps/huck-log"
             })
     void firstStartBuildsNoModuleThatOnlyTestsNeed(String program) throws IOException {
         Pattern dependency = Pattern.compile(
@@ -175,10 +175,11 @@ class LauncherScriptTest {
                 assertFalse(
                         found.group(2).contains("<scope>test"),
                         "move " + found.group(1) + " into the profile tests of " + pom);
-                modules.add(
-                        Files.isDirectory(RepositoryPaths.resolve(found.group(1)))
-                                ? found.group(1)
-                                : "modules/" + found.group(1));
+                modules.add(Stream.of("", "library/", "plugins/", "apps/")
+                        .map(parent -> parent + found.group(1))
+                        .filter(module -> Files.isDirectory(RepositoryPaths.resolve(module)))
+                        .findFirst()
+                        .orElseThrow());
             }
         }
         assertTrue(modules.contains("raft-core"), modules::toString);
@@ -577,7 +578,7 @@ class LauncherScriptTest {
     }
 
     private Path source() {
-        return root.resolve("modules/engine/src/main/java/A.java");
+        return root.resolve("library/engine/src/main/java/A.java");
     }
 
     private long builds() throws IOException {

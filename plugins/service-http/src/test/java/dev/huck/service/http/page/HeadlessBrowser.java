@@ -1,0 +1,164 @@
+package dev.huck.service.http.page;
+
+import dev.huck.service.http.Response;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.awaitility.core.ConditionTimeoutException;
+import org.openqa.selenium.Keys;
+import org.openqa.selenium.OutputType;
+import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.chrome.ChromeDriverService;
+import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.interactions.Actions;
+import org.openqa.selenium.logging.LogEntry;
+import org.openqa.selenium.logging.LogType;
+
+/** Headless Chromium, driven by Selenium. Selenium is given both binaries, so that it downloads nothing. */
+final class HeadlessBrowser implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofSeconds(Integer.getInteger("huck.patience.seconds", 60));
+    private static final Optional<File> CHROMIUM =
+            findProgram("huck.chromium", "chromium", "chromium-browser", "google-chrome");
+    private static final Optional<File> CHROMEDRIVER = findProgram("huck.chromedriver", "chromedriver");
+
+    private final ChromeDriver driver;
+
+    static boolean isInstalled() {
+        return CHROMIUM.isPresent() && CHROMEDRIVER.isPresent();
+    }
+
+    /** Returns the program that a system property names, or else the first of the named programs on the PATH. */
+    private static Optional<File> findProgram(String property, String... names) {
+        return Optional.ofNullable(System.getProperty(property)).map(File::new).or(() -> Stream.of(
+                        System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+                .flatMap(folder -> Stream.of(names).map(name -> new File(folder, name)))
+                .filter(File::canExecute)
+                .findFirst());
+    }
+
+    /** Starts Chromium with a temporary profile. */
+    HeadlessBrowser() {
+        ChromeOptions options = new ChromeOptions().setBinary(CHROMIUM.orElseThrow());
+        options.addArguments(
+                "--headless",
+                "--disable-gpu",
+                "--disable-quic",
+                "--no-first-run",
+                "--disable-background-networking",
+                "--disable-component-update",
+                "--disable-sync");
+        if ("root".equals(System.getProperty("user.name"))) {
+            options.addArguments("--no-sandbox"); // Chromium's sandbox refuses to run as root.
+        }
+        ChromeDriverService service = new ChromeDriverService.Builder()
+                .usingDriverExecutable(CHROMEDRIVER.orElseThrow())
+                .withTimeout(TIMEOUT)
+                .build();
+        driver = new ChromeDriver(service, options);
+    }
+
+    void open(String url) {
+        driver.get(url);
+    }
+
+    /** Evaluates a JavaScript expression in the page and returns its value as text. */
+    String evaluate(String expression) {
+        return String.valueOf(driver.executeScript("return String(" + expression + ")"));
+    }
+
+    /** Returns the visible text of the element at a CSS selector, or an empty string if there is no such element. */
+    String text(String selector) {
+        return evaluate("(found => found?.checkVisibility() ? found.innerText : '')(document.querySelector('" + selector
+                + "'))");
+    }
+
+    /** Finds and clicks an element in one step, because the page may replace the element at any time. */
+    void click(String selector) {
+        evaluate("document.querySelector('" + selector + "').click()");
+    }
+
+    /** Lets JavaScript statements change the variable {@code state}, which holds each status that the page fetches. */
+    void rewriteStatus(String statements) {
+        driver.executeScript(
+                """
+                window.plainFetch ??= fetch.bind(window);
+                window.fetch = async (url, options) => {
+                  const response = await plainFetch(url, options);
+                  if (!url.includes('/page/cluster')) return response;
+                  const state = await response.json();
+                  %s
+                  return Response.json(state);
+                };
+                """
+                        .formatted(statements));
+    }
+
+    void press(Keys key) {
+        new Actions(driver).sendKeys(key).perform();
+    }
+
+    void emulateScreen(int width, int height, boolean isDark) {
+        driver.executeCdpCommand(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
+        Map<String, String> scheme = Map.of("name", "prefers-color-scheme", "value", isDark ? "dark" : "light");
+        driver.executeCdpCommand("Emulation.setEmulatedMedia", Map.of("features", List.of(scheme)));
+    }
+
+    void saveScreenshot(Path file) throws IOException {
+        Files.createDirectories(file.getParent());
+        Files.write(file, driver.getScreenshotAs(OutputType.BYTES));
+    }
+
+    /** Returns the page's script errors and Content Security Policy violations since the previous call. */
+    List<String> consoleErrors() {
+        return driver.manage().logs().get(LogType.BROWSER).getAll().stream()
+                .map(LogEntry::getMessage)
+                .filter(message -> !message.contains("Failed to load resource")) // Tests provoke failed requests.
+                .toList();
+    }
+
+    /** A failure includes the page's notice and the browser's log, which tell why a page has stayed empty. */
+    void awaitText(String selector, String expected) {
+        try {
+            polling(selector).untilAsserted(() -> {
+                String actual = text(selector);
+                assertTrue(actual.contains(expected), "should contain '" + expected + "' but is '" + actual + "'");
+            });
+        } catch (ConditionTimeoutException e) {
+            List<LogEntry> log = driver.manage().logs().get(LogType.BROWSER).getAll();
+            throw new AssertionError(
+                    e.getMessage() + "; notice: '" + text("#notice") + "'; browser's log: "
+                            + log.stream().limit(5).toList(),
+                    e);
+        }
+    }
+
+    static void await(String description, Callable<Boolean> condition) {
+        polling(description).until(condition);
+    }
+
+    private static ConditionFactory polling(String description) {
+        return Awaitility.await(description)
+                .atMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(20))
+                .pollInSameThread()
+                .dontCatchUncaughtExceptions();
+    }
+
+    @Override
+    public void close() {
+        driver.quit();
+    }
+}
