@@ -37,6 +37,7 @@
     <module>library/huck-server</module>
     <module>library/raft-json</module>
     <module>library/huck-client</module>
+    <module>testing/simulator</module>
     <module>testing/harness</module>
     <module>library/huck-spring-boot-starter</module>
     <module>example-clone</module>

@@ -20,7 +20,7 @@
     <test.forks>2</test.forks>
     <!-- Some tests look at what is logged. Others extend a class of the package testing, which Surefire opens to JUnit only
          if a selected test is in that package. -->
-    <huck.test.jvm>--add-reads dev.huck.raft.runtime=ch.qos.logback.classic,ch.qos.logback.core --add-opens dev.huck.raft.runtime/dev.huck.raft.core.testing=ALL-UNNAMED</huck.test.jvm>
+    <huck.test.jvm>--add-reads dev.huck.raft.runtime=ch.qos.logback.classic,ch.qos.logback.core --add-opens dev.huck.raft.runtime/dev.huck.runtime.testing=ALL-UNNAMED</huck.test.jvm>
     <!-- Nothing is exported: its pages are for those who work on it. -->
     <huck.javadoc.packages>all</huck.javadoc.packages>
     <huck.javadoc.types>package</huck.javadoc.types>

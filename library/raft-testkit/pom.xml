@@ -19,7 +19,6 @@
   <properties>
     <huck.test.jvm>--add-reads dev.huck.raft.testkit=ch.qos.logback.classic,ch.qos.logback.core</huck.test.jvm>
     <test.forks>2</test.forks>
-    <huck.app.phase>package</huck.app.phase>
     <!-- "exports" would want "requires static transitive org.jspecify", and then nobody without JSpecify could compile
          against this module. -->
     <huck.lint>all,-exports</huck.lint>
@@ -47,10 +46,6 @@
       <artifactId>junit-jupiter-api</artifactId>
     </dependency>
     <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.ow2.asm</groupId>
       <artifactId>asm</artifactId>
     </dependency>
@@ -66,11 +61,6 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

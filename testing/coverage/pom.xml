@@ -56,7 +56,8 @@
     <!-- The tests of the engine and of the test kit run outside Maven, so their libraries are listed here. -->
     <dependency>
       <groupId>dev.huck</groupId>
-      <artifactId>raft-testkit</artifactId>
+      <artifactId>simulator</artifactId>
+      <version>${project.version}</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>

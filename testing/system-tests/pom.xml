@@ -43,6 +43,11 @@
       <artifactId>raft-testkit</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>simulator</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -11,19 +11,15 @@ module dev.huck.raft.core {
     requires org.slf4j;
     requires static org.jspecify;
 
-    exports dev.huck.raft.core.consensus.invariant to
-            dev.huck.raft.testkit;
     exports dev.huck.raft.core.consensus to
+            dev.huck.raft.testkit;
+    exports dev.huck.raft.core.consensus.invariant to
             dev.huck.raft.testkit;
     exports dev.huck.raft.core.node to
             dev.huck.raft.testkit;
     exports dev.huck.raft.core.replica.monitor to
             dev.huck.raft.testkit;
     exports dev.huck.raft.core.replica.wire to
-            dev.huck.raft.testkit;
-
-    // The testkit's exhaustive search reads the fields of the consensus state by reflection.
-    opens dev.huck.raft.core.consensus to
             dev.huck.raft.testkit;
 
     provides dev.huck.raft.api.spi.Engine with

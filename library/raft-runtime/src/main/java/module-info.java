@@ -11,67 +11,68 @@ module dev.huck.raft.runtime {
     requires org.slf4j;
     requires static org.jspecify;
 
-    exports dev.huck.raft.core.backup to
+    exports dev.huck.runtime.backup to
             dev.huck.raft.core;
-    exports dev.huck.raft.core.engine to
-            dev.huck.raft.core,
-            dev.huck.raft.testkit;
-    exports dev.huck.raft.core.engine.clock to
+    exports dev.huck.runtime.blocking.state to
             dev.huck.raft.core;
-    exports dev.huck.raft.core.engine.reply to
+    exports dev.huck.runtime.clock to
             dev.huck.raft.core;
-    exports dev.huck.raft.core.group to
+    exports dev.huck.runtime.cluster to
+            dev.huck.raft.core,
+            dev.huck.raft.testkit;
+    exports dev.huck.runtime.coverage to
+            dev.huck.raft.core,
+            dev.huck.raft.testkit;
+    exports dev.huck.runtime.disk to
             dev.huck.raft.core;
-    exports dev.huck.raft.core.model.cluster to
+    exports dev.huck.runtime.engine to
             dev.huck.raft.core,
             dev.huck.raft.testkit;
-    exports dev.huck.raft.core.model.coverage to
+    exports dev.huck.runtime.entry to
             dev.huck.raft.core,
             dev.huck.raft.testkit;
-    exports dev.huck.raft.core.model.entry to
+    exports dev.huck.runtime.env to
             dev.huck.raft.core,
             dev.huck.raft.testkit;
-    exports dev.huck.raft.core.model.group to
+    exports dev.huck.runtime.group to
             dev.huck.raft.core;
-    exports dev.huck.raft.core.model.message to
-            dev.huck.raft.core,
-            dev.huck.raft.testkit;
-    exports dev.huck.raft.core.platform.env to
-            dev.huck.raft.core,
-            dev.huck.raft.testkit;
-    exports dev.huck.raft.core.platform.jvm to
-            dev.huck.raft.core,
-            dev.huck.raft.testkit;
-    exports dev.huck.raft.core.platform.logging to
-            dev.huck.raft.core,
-            dev.huck.raft.testkit;
-    exports dev.huck.raft.core.platform.memory to
-            dev.huck.raft.core,
-            dev.huck.raft.testkit;
-    exports dev.huck.raft.core.platform.storage to
-            dev.huck.raft.core,
-            dev.huck.raft.testkit;
-    exports dev.huck.raft.core.runtime to
-            dev.huck.raft.core,
-            dev.huck.raft.testkit;
-    exports dev.huck.raft.core.server.acl to
+    exports dev.huck.runtime.group.directory to
             dev.huck.raft.core;
-    exports dev.huck.raft.core.server.machine to
-            dev.huck.raft.core;
-    exports dev.huck.raft.core.server.feed to
-            dev.huck.raft.core;
-    exports dev.huck.raft.core.server.session to
-            dev.huck.raft.core;
-    exports dev.huck.raft.core.server.program to
-            dev.huck.raft.core;
-
-    // The testkit's exhaustive search reads the fields of the consensus state by reflection.
-    opens dev.huck.raft.core.model.cluster to
+    exports dev.huck.runtime.logging to
+            dev.huck.raft.core,
             dev.huck.raft.testkit;
-    opens dev.huck.raft.core.model.entry to
+    exports dev.huck.runtime.machine to
+            dev.huck.raft.core;
+    exports dev.huck.runtime.memory to
+            dev.huck.raft.core;
+    exports dev.huck.runtime.memorylog to
+            dev.huck.raft.core,
             dev.huck.raft.testkit;
-    opens dev.huck.raft.core.model.message to
+    exports dev.huck.runtime.message to
+            dev.huck.raft.core,
             dev.huck.raft.testkit;
+    exports dev.huck.runtime.metrics to
+            dev.huck.raft.core;
+    exports dev.huck.runtime.node to
+            dev.huck.raft.core,
+            dev.huck.raft.testkit;
+    exports dev.huck.runtime.process to
+            dev.huck.raft.core,
+            dev.huck.raft.testkit;
+    exports dev.huck.runtime.program to
+            dev.huck.raft.core;
+    exports dev.huck.runtime.session to
+            dev.huck.raft.core;
+    exports dev.huck.runtime.snapshot to
+            dev.huck.raft.testkit;
+    exports dev.huck.runtime.snapshot.file to
+            dev.huck.raft.core,
+            dev.huck.raft.testkit;
+    exports dev.huck.runtime.storage to
+            dev.huck.raft.core,
+            dev.huck.raft.testkit;
+    exports dev.huck.runtime.user to
+            dev.huck.raft.core;
 
     uses dev.huck.raft.api.spi.DiscoveryProvider;
     uses dev.huck.raft.api.spi.LiveSetting;
@@ -79,7 +80,7 @@ module dev.huck.raft.runtime {
     uses dev.huck.raft.api.spi.TransportProvider;
 
     provides dev.huck.raft.api.spi.LogStoreProvider with
-            dev.huck.raft.core.platform.memory.MemoryLogStoreProvider;
+            dev.huck.runtime.memorylog.MemoryLogStoreProvider;
     provides dev.huck.raft.api.spi.BackupStoreProvider with
-            dev.huck.raft.core.backup.FolderStore;
+            dev.huck.runtime.backup.FolderStore;
 }

@@ -5,8 +5,6 @@ module dev.huck.raft.testkit {
     requires com.fasterxml.jackson.core;
     requires dev.huck.raft.core;
     requires dev.huck.raft.runtime;
-    requires info.picocli;
-    requires java.compiler;
     requires jdk.unsupported;
     requires org.objectweb.asm;
     requires transitive org.junit.jupiter.api;
@@ -23,9 +21,4 @@ module dev.huck.raft.testkit {
 
     uses dev.huck.raft.api.spi.LogStoreProvider;
     uses dev.huck.raft.api.spi.TransportProvider;
-
-    opens dev.huck.raft.testkit.cli to
-            info.picocli;
-    opens dev.huck.raft.testkit.search to
-            info.picocli;
 }

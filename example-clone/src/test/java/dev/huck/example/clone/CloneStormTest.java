@@ -55,7 +55,7 @@ class CloneStormTest {
 
     private final ListAppender<ILoggingEvent> warnings = new ListAppender<>();
     private final Logger pushBackLogger =
-            (Logger) LoggerFactory.getLogger("dev.huck.raft.core.server.blocking.UndeliveredPopRestorer");
+            (Logger) LoggerFactory.getLogger("dev.huck.runtime.blocking.UndeliveredPopRestorer");
 
     @BeforeEach
     void listen() {

@@ -2,7 +2,7 @@ package dev.huck.bench.parts;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Snapshot;
-import dev.huck.raft.core.server.machine.StateMachineFault;
+import dev.huck.runtime.machine.StateMachineFault;
 import java.io.IOException;
 import java.util.List;
 import org.openjdk.jmh.annotations.Benchmark;

@@ -3,7 +3,7 @@ package dev.huck.bench.parts;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.consensus.RaftEvent;
-import dev.huck.raft.core.model.message.RaftMessage.Append;
+import dev.huck.runtime.message.RaftMessage.Append;
 import java.util.List;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;

@@ -1,7 +1,7 @@
 package dev.huck.bench.parts;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.runtime.entry.LogEntryCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -1,11 +1,11 @@
 package dev.huck.engine.ratis;
 
 import dev.huck.raft.api.Options;
-import dev.huck.raft.core.engine.ReplicatedMachine;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.platform.jvm.ProcessResources;
-import dev.huck.raft.core.platform.storage.SnapshotStore;
-import dev.huck.raft.core.runtime.SnapshotScheduler;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.engine.ReplicatedMachine;
+import dev.huck.runtime.process.ProcessResources;
+import dev.huck.runtime.snapshot.SnapshotScheduler;
+import dev.huck.runtime.snapshot.file.SnapshotStore;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;

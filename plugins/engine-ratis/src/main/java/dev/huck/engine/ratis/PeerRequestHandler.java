@@ -2,7 +2,7 @@ package dev.huck.engine.ratis;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.spi.Transport;
-import dev.huck.raft.core.model.cluster.ProgramSummary;
+import dev.huck.runtime.cluster.ProgramSummary;
 import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;

@@ -2,10 +2,10 @@ package dev.huck.engine.ratis;
 
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.VersionRange;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
-import dev.huck.raft.core.model.group.GroupDirectory;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.Member;
+import dev.huck.runtime.cluster.Member.SupportedVersions;
+import dev.huck.runtime.group.directory.GroupDirectory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

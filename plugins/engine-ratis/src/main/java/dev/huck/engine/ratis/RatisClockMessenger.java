@@ -1,12 +1,12 @@
 package dev.huck.engine.ratis;
 
-import dev.huck.raft.core.engine.clock.ClockPoller;
-import dev.huck.raft.core.engine.clock.ClockProblems;
-import dev.huck.raft.core.engine.clock.ClockReport;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.platform.env.EventThread;
-import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.runtime.clock.ClockPoller;
+import dev.huck.runtime.clock.ClockProblems;
+import dev.huck.runtime.clock.ClockReport;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.Member;
+import dev.huck.runtime.env.EventThread;
+import dev.huck.runtime.process.ProcessResources;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Matcher;

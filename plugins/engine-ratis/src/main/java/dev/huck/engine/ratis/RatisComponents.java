@@ -1,7 +1,7 @@
 package dev.huck.engine.ratis;
 
-import dev.huck.raft.core.engine.ReplicatedMachine;
-import dev.huck.raft.core.runtime.SnapshotScheduler;
+import dev.huck.runtime.engine.ReplicatedMachine;
+import dev.huck.runtime.snapshot.SnapshotScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,7 +2,7 @@ package dev.huck.engine.ratis;
 
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.LogEntry;
-import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.runtime.entry.LogEntryCodec;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;

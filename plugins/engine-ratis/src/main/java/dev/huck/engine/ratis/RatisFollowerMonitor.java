@@ -1,7 +1,7 @@
 package dev.huck.engine.ratis;
 
 import dev.huck.raft.api.Client;
-import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.runtime.env.EventThread;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;

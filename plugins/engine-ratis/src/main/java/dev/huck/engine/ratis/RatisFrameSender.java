@@ -1,6 +1,6 @@
 package dev.huck.engine.ratis;
 
-import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.runtime.env.EventThread;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package dev.huck.engine.ratis;
 
 import dev.huck.raft.api.spi.LogEntry;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.entry.LogEntryCodec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

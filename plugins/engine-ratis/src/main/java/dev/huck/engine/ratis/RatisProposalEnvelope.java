@@ -11,7 +11,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
  * @param number the proposal's sequence number within that process
  * @param term the only term in which the proposal is valid; committed in another term, the entry is a no-op. So the
  *     proposing node may safely propose it again once it has seen an entry of a later term
- * @param payload the Huck log entry, encoded by {@link dev.huck.raft.core.model.entry.LogEntryCodec}
+ * @param payload the Huck log entry, encoded by {@link dev.huck.runtime.entry.LogEntryCodec}
  */
 @SuppressWarnings("ArrayRecordComponent") // envelopes are never compared
 record RatisProposalEnvelope(long run, long number, long term, byte[] payload) {

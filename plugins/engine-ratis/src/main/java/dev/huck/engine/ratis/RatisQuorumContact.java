@@ -1,6 +1,6 @@
 package dev.huck.engine.ratis;
 
-import dev.huck.raft.core.engine.EngineStatus.QuorumContact;
+import dev.huck.runtime.engine.EngineStatus.QuorumContact;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -1,11 +1,11 @@
 package dev.huck.engine.ratis;
 
-import dev.huck.raft.core.model.entry.LogEntryCodec;
-import dev.huck.raft.core.model.entry.ReplicatedTime;
-import dev.huck.raft.core.model.entry.TimeOfDay;
-import dev.huck.raft.core.platform.env.ClusterClock;
-import dev.huck.raft.core.platform.env.EventThread;
-import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.runtime.entry.LogEntryCodec;
+import dev.huck.runtime.entry.ReplicatedTime;
+import dev.huck.runtime.entry.TimeOfDay;
+import dev.huck.runtime.env.ClusterClock;
+import dev.huck.runtime.env.EventThread;
+import dev.huck.runtime.env.NodeEnvironment;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntSupplier;
 

@@ -2,7 +2,7 @@ package dev.huck.engine.ratis;
 
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.core.model.cluster.ProgramSummary;
+import dev.huck.runtime.cluster.ProgramSummary;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

@@ -2,9 +2,9 @@ package dev.huck.engine.ratis;
 
 import dev.huck.raft.api.spi.LogDirectory;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
-import dev.huck.raft.core.platform.storage.SnapshotStore;
-import dev.huck.raft.core.runtime.EngineResources;
+import dev.huck.runtime.node.EngineResources;
+import dev.huck.runtime.snapshot.file.CorruptSnapshotException;
+import dev.huck.runtime.snapshot.file.SnapshotStore;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

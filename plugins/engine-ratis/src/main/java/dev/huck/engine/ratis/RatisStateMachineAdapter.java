@@ -4,11 +4,11 @@ import static dev.huck.engine.ratis.RatisReplicator.requireWired;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.engine.ReplicatedMachine;
-import dev.huck.raft.core.engine.RequestContext;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.entry.LogEntryCodec;
-import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.engine.ReplicatedMachine;
+import dev.huck.runtime.engine.RequestContext;
+import dev.huck.runtime.entry.LogEntryCodec;
+import dev.huck.runtime.snapshot.file.SnapshotStore;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;

@@ -2,10 +2,10 @@ package dev.huck.engine.ratis;
 
 import dev.huck.engine.ratis.NodeIdentityFile.JoinMode;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.core.backup.RestoreRecord;
-import dev.huck.raft.core.model.group.GroupDirectory;
-import dev.huck.raft.core.platform.storage.SnapshotStore;
-import dev.huck.raft.core.runtime.EngineResources;
+import dev.huck.runtime.backup.RestoreRecord;
+import dev.huck.runtime.group.directory.GroupDirectory;
+import dev.huck.runtime.node.EngineResources;
+import dev.huck.runtime.snapshot.file.SnapshotStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

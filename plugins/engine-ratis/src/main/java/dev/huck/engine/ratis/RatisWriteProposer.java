@@ -1,10 +1,10 @@
 package dev.huck.engine.ratis;
 
-import dev.huck.raft.core.engine.Proposal;
-import dev.huck.raft.core.engine.ReplicatedMachine;
-import dev.huck.raft.core.engine.RequestContext;
-import dev.huck.raft.core.platform.env.EventThread;
-import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.runtime.engine.Proposal;
+import dev.huck.runtime.engine.ReplicatedMachine;
+import dev.huck.runtime.engine.RequestContext;
+import dev.huck.runtime.env.EventThread;
+import dev.huck.runtime.env.NodeEnvironment;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;

@@ -1,9 +1,9 @@
 package dev.huck.engine.ratis;
 
-import dev.huck.raft.core.engine.ReplicatedMachine;
-import dev.huck.raft.core.engine.RequestContext;
-import dev.huck.raft.core.platform.env.EventThread;
-import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.runtime.engine.ReplicatedMachine;
+import dev.huck.runtime.engine.RequestContext;
+import dev.huck.runtime.env.EventThread;
+import dev.huck.runtime.env.NodeEnvironment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

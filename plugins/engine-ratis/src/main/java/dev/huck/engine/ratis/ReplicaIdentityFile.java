@@ -2,7 +2,7 @@ package dev.huck.engine.ratis;
 
 import dev.huck.engine.ratis.NodeIdentityFile.JoinMode;
 import dev.huck.raft.api.spi.LogDirectory;
-import dev.huck.raft.core.group.ReplicaSetup;
+import dev.huck.runtime.group.ReplicaSetup;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

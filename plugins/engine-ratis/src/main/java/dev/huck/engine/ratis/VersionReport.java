@@ -1,8 +1,8 @@
 package dev.huck.engine.ratis;
 
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.Member.SupportedVersions;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

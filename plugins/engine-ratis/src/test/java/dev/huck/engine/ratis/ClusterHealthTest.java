@@ -13,7 +13,7 @@ import dev.huck.raft.api.GroupEvent;
 import dev.huck.raft.api.Health;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.core.runtime.AbstractNode;
+import dev.huck.runtime.node.AbstractNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -12,7 +12,7 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.Voting;
-import dev.huck.raft.core.runtime.AbstractNode;
+import dev.huck.runtime.node.AbstractNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -13,7 +13,7 @@ import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.Voting;
 import dev.huck.raft.core.node.RaftNode;
-import dev.huck.raft.core.runtime.AbstractNode;
+import dev.huck.runtime.node.AbstractNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

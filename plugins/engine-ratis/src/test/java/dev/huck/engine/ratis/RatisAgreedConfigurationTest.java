@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.VersionRange;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
-import dev.huck.raft.core.model.group.GroupDirectory;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.Member;
+import dev.huck.runtime.cluster.Member.SupportedVersions;
+import dev.huck.runtime.group.directory.GroupDirectory;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;

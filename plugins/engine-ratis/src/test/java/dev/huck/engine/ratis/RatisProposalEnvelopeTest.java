@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.spi.LogEntry;
-import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.runtime.entry.LogEntryCodec;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;

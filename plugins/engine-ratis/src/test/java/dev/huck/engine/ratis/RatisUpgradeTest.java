@@ -1,7 +1,7 @@
 package dev.huck.engine.ratis;
 
 import static dev.huck.engine.ratis.RatisTestNodes.sendCommand;
-import static dev.huck.raft.core.model.cluster.Member.SupportedVersions.NEWEST_PROTOCOL;
+import static dev.huck.runtime.cluster.Member.SupportedVersions.NEWEST_PROTOCOL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;

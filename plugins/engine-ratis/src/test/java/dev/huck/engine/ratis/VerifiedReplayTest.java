@@ -24,7 +24,7 @@ import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.VersionRange;
-import dev.huck.raft.core.runtime.AbstractNode;
+import dev.huck.runtime.node.AbstractNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -152,7 +152,7 @@ public final class Providers {
         if (cause instanceof NoClassDefFoundError missing && missing.getCause() instanceof ClassNotFoundException) {
             String name = String.valueOf(missing.getMessage()).replace('/', '.');
             return "the class " + name + " is missing"
-                    + (name.startsWith("dev.huck.raft.core.") ? "; add the dependency dev.huck:raft-runtime" : "");
+                    + (name.startsWith("dev.huck.runtime.") ? "; add the dependency dev.huck:raft-runtime" : "");
         }
         return String.valueOf(error.getMessage());
     }

@@ -2,7 +2,7 @@ package dev.huck.raft.core.consensus;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.runtime.message.RaftMessage;
 import java.util.ArrayDeque;
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package dev.huck.raft.core.consensus;
 
-import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.model.message.RaftMessage.PreVote;
-import dev.huck.raft.core.model.message.RaftMessage.PreVoteReply;
-import dev.huck.raft.core.model.message.RaftMessage.RequestVote;
-import dev.huck.raft.core.model.message.RaftMessage.VoteReply;
+import dev.huck.runtime.cluster.Member;
+import dev.huck.runtime.message.RaftMessage.PreVote;
+import dev.huck.runtime.message.RaftMessage.PreVoteReply;
+import dev.huck.runtime.message.RaftMessage.RequestVote;
+import dev.huck.runtime.message.RaftMessage.VoteReply;
 import java.util.HashSet;
 import java.util.Set;
 

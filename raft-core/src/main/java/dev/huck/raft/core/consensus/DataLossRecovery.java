@@ -1,14 +1,14 @@
 package dev.huck.raft.core.consensus;
 
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.DataLossCause;
-import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.model.coverage.CoverageMark;
-import dev.huck.raft.core.model.entry.LogEntryCodec;
-import dev.huck.raft.core.model.message.RaftMessage.RecoveryQuery;
-import dev.huck.raft.core.model.message.RaftMessage.RecoveryQueryReply;
-import dev.huck.raft.core.model.message.RaftMessage.RecoveryTarget;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.DataLossCause;
+import dev.huck.runtime.cluster.Member;
+import dev.huck.runtime.coverage.CoverageMark;
+import dev.huck.runtime.entry.LogEntryCodec;
+import dev.huck.runtime.message.RaftMessage.RecoveryQuery;
+import dev.huck.runtime.message.RaftMessage.RecoveryQueryReply;
+import dev.huck.runtime.message.RaftMessage.RecoveryTarget;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -2,8 +2,8 @@ package dev.huck.raft.core.consensus;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.model.cluster.HardState;
-import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.runtime.cluster.HardState;
+import dev.huck.runtime.message.RaftMessage;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

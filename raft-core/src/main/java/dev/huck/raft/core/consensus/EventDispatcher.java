@@ -1,9 +1,9 @@
 package dev.huck.raft.core.consensus;
 
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.RejectionReason;
-import dev.huck.raft.core.model.coverage.CoverageMark;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.RejectionReason;
+import dev.huck.runtime.coverage.CoverageMark;
 
 /** Passes each event to the component of the consensus core that handles it. */
 final class EventDispatcher implements RaftEvent.Handler {

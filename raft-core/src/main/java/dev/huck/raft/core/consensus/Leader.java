@@ -1,14 +1,14 @@
 package dev.huck.raft.core.consensus;
 
 import dev.huck.raft.api.spi.LogEntry;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.RejectionReason;
-import dev.huck.raft.core.model.coverage.CoverageMark;
-import dev.huck.raft.core.model.entry.LogEntryCodec;
-import dev.huck.raft.core.model.entry.TimeOfDay;
-import dev.huck.raft.core.model.message.RaftMessage.AppendReply;
-import dev.huck.raft.core.model.message.RaftMessage.SnapshotReply;
-import dev.huck.raft.core.model.message.RaftMessage.TimeoutNow;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.RejectionReason;
+import dev.huck.runtime.coverage.CoverageMark;
+import dev.huck.runtime.entry.LogEntryCodec;
+import dev.huck.runtime.entry.TimeOfDay;
+import dev.huck.runtime.message.RaftMessage.AppendReply;
+import dev.huck.runtime.message.RaftMessage.SnapshotReply;
+import dev.huck.runtime.message.RaftMessage.TimeoutNow;
 import java.util.ArrayDeque;
 import java.util.TreeSet;
 

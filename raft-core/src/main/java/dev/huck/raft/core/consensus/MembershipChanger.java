@@ -1,16 +1,16 @@
 package dev.huck.raft.core.consensus;
 
 import dev.huck.raft.api.spi.LogEntry;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.ConfigurationChange;
-import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.model.cluster.Member.VotingStatus;
-import dev.huck.raft.core.model.cluster.MembershipChangePlan;
-import dev.huck.raft.core.model.cluster.RejectionReason;
-import dev.huck.raft.core.model.coverage.CoverageMark;
-import dev.huck.raft.core.model.entry.LogEntryCodec;
-import dev.huck.raft.core.model.entry.TimeOfDay;
-import dev.huck.raft.core.model.message.RaftMessage.TimeoutNow;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.ConfigurationChange;
+import dev.huck.runtime.cluster.Member;
+import dev.huck.runtime.cluster.Member.VotingStatus;
+import dev.huck.runtime.cluster.MembershipChangePlan;
+import dev.huck.runtime.cluster.RejectionReason;
+import dev.huck.runtime.coverage.CoverageMark;
+import dev.huck.runtime.entry.LogEntryCodec;
+import dev.huck.runtime.entry.TimeOfDay;
+import dev.huck.runtime.message.RaftMessage.TimeoutNow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;

@@ -1,26 +1,26 @@
 package dev.huck.raft.core.consensus;
 
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.model.coverage.CoverageMark;
-import dev.huck.raft.core.model.message.RaftMessage;
-import dev.huck.raft.core.model.message.RaftMessage.Append;
-import dev.huck.raft.core.model.message.RaftMessage.AppendReply;
-import dev.huck.raft.core.model.message.RaftMessage.ChunkUnavailable;
-import dev.huck.raft.core.model.message.RaftMessage.FetchEntries;
-import dev.huck.raft.core.model.message.RaftMessage.FetchEntriesReply;
-import dev.huck.raft.core.model.message.RaftMessage.InstallSnapshot;
-import dev.huck.raft.core.model.message.RaftMessage.PreVote;
-import dev.huck.raft.core.model.message.RaftMessage.PreVoteReply;
-import dev.huck.raft.core.model.message.RaftMessage.ReadIndexReply;
-import dev.huck.raft.core.model.message.RaftMessage.ReadIndexRequest;
-import dev.huck.raft.core.model.message.RaftMessage.RecoveryQuery;
-import dev.huck.raft.core.model.message.RaftMessage.RecoveryQueryReply;
-import dev.huck.raft.core.model.message.RaftMessage.RecoveryTarget;
-import dev.huck.raft.core.model.message.RaftMessage.RequestVote;
-import dev.huck.raft.core.model.message.RaftMessage.ServeChunk;
-import dev.huck.raft.core.model.message.RaftMessage.SnapshotReply;
-import dev.huck.raft.core.model.message.RaftMessage.TimeoutNow;
-import dev.huck.raft.core.model.message.RaftMessage.VoteReply;
+import dev.huck.runtime.coverage.CoverageMark;
+import dev.huck.runtime.message.RaftMessage;
+import dev.huck.runtime.message.RaftMessage.Append;
+import dev.huck.runtime.message.RaftMessage.AppendReply;
+import dev.huck.runtime.message.RaftMessage.ChunkUnavailable;
+import dev.huck.runtime.message.RaftMessage.FetchEntries;
+import dev.huck.runtime.message.RaftMessage.FetchEntriesReply;
+import dev.huck.runtime.message.RaftMessage.InstallSnapshot;
+import dev.huck.runtime.message.RaftMessage.PreVote;
+import dev.huck.runtime.message.RaftMessage.PreVoteReply;
+import dev.huck.runtime.message.RaftMessage.ReadIndexReply;
+import dev.huck.runtime.message.RaftMessage.ReadIndexRequest;
+import dev.huck.runtime.message.RaftMessage.RecoveryQuery;
+import dev.huck.runtime.message.RaftMessage.RecoveryQueryReply;
+import dev.huck.runtime.message.RaftMessage.RecoveryTarget;
+import dev.huck.runtime.message.RaftMessage.RequestVote;
+import dev.huck.runtime.message.RaftMessage.ServeChunk;
+import dev.huck.runtime.message.RaftMessage.SnapshotReply;
+import dev.huck.runtime.message.RaftMessage.TimeoutNow;
+import dev.huck.runtime.message.RaftMessage.VoteReply;
 
 /**
  * Dispatches messages from peers: first adopts a newer term (Raft §5.1), then passes each message to the component that

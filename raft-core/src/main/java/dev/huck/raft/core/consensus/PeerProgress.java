@@ -1,7 +1,7 @@
 package dev.huck.raft.core.consensus;
 
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.runtime.message.RaftMessage;
 import java.util.ArrayDeque;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;

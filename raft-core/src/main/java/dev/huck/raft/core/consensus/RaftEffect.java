@@ -3,12 +3,12 @@ package dev.huck.raft.core.consensus;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.DataLossCause;
-import dev.huck.raft.core.model.cluster.HardState;
-import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.model.cluster.RejectionReason;
-import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.DataLossCause;
+import dev.huck.runtime.cluster.HardState;
+import dev.huck.runtime.cluster.Member;
+import dev.huck.runtime.cluster.RejectionReason;
+import dev.huck.runtime.message.RaftMessage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

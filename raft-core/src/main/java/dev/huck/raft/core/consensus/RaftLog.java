@@ -2,8 +2,8 @@ package dev.huck.raft.core.consensus;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.model.entry.CommittedTerms;
-import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.runtime.entry.CommittedTerms;
+import dev.huck.runtime.entry.LogEntryCodec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.huck.raft.core.consensus;
 
-import dev.huck.raft.core.model.cluster.RejectionReason;
-import dev.huck.raft.core.model.message.RaftMessage.ReadIndexReply;
-import dev.huck.raft.core.model.message.RaftMessage.ReadIndexRequest;
+import dev.huck.runtime.cluster.RejectionReason;
+import dev.huck.runtime.message.RaftMessage.ReadIndexReply;
+import dev.huck.runtime.message.RaftMessage.ReadIndexRequest;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

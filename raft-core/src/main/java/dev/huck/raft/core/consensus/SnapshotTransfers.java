@@ -1,13 +1,13 @@
 package dev.huck.raft.core.consensus;
 
 import dev.huck.raft.core.consensus.PeerProgress.ReplicationMode;
-import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.model.coverage.CoverageMark;
-import dev.huck.raft.core.model.entry.CommittedTerms;
-import dev.huck.raft.core.model.message.RaftMessage.ChunkUnavailable;
-import dev.huck.raft.core.model.message.RaftMessage.InstallSnapshot;
-import dev.huck.raft.core.model.message.RaftMessage.ServeChunk;
-import dev.huck.raft.core.model.message.RaftMessage.SnapshotReply;
+import dev.huck.runtime.cluster.Member;
+import dev.huck.runtime.coverage.CoverageMark;
+import dev.huck.runtime.entry.CommittedTerms;
+import dev.huck.runtime.message.RaftMessage.ChunkUnavailable;
+import dev.huck.runtime.message.RaftMessage.InstallSnapshot;
+import dev.huck.runtime.message.RaftMessage.ServeChunk;
+import dev.huck.runtime.message.RaftMessage.SnapshotReply;
 import java.util.Comparator;
 
 /**

@@ -1,10 +1,10 @@
 package dev.huck.raft.core.consensus;
 
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.model.message.RaftMessage.PreVote;
-import dev.huck.raft.core.model.message.RaftMessage.PreVoteReply;
-import dev.huck.raft.core.model.message.RaftMessage.RequestVote;
-import dev.huck.raft.core.model.message.RaftMessage.VoteReply;
+import dev.huck.runtime.message.RaftMessage.PreVote;
+import dev.huck.runtime.message.RaftMessage.PreVoteReply;
+import dev.huck.runtime.message.RaftMessage.RequestVote;
+import dev.huck.runtime.message.RaftMessage.VoteReply;
 
 /** Answers pre-vote and vote requests, whatever this node's own role (Raft §5.2, §5.4.1; dissertation §4.2.3, §9.6). */
 final class VoteRequestHandler {

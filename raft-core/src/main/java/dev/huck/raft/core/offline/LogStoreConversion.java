@@ -7,7 +7,7 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.api.spi.LogStoreProvider;
 import dev.huck.raft.api.spi.Providers;
-import dev.huck.raft.core.platform.jvm.LogFolder;
+import dev.huck.runtime.disk.LogFolder;
 import java.nio.file.Path;
 import java.util.List;
 

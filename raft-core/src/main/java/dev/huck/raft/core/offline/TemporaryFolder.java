@@ -1,6 +1,6 @@
 package dev.huck.raft.core.offline;
 
-import dev.huck.raft.core.platform.jvm.FileSystemDisk;
+import dev.huck.runtime.disk.FileSystemDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.spi.CorruptLogException;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.api.spi.LogStoreProvider;
-import dev.huck.raft.core.platform.jvm.ProductionEnvironment;
+import dev.huck.runtime.process.ProductionEnvironment;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

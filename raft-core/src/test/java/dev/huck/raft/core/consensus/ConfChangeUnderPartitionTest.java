@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.ScriptedRaftCluster.ScriptedNode;
-import dev.huck.raft.core.model.cluster.ConfigurationChange;
+import dev.huck.runtime.cluster.ConfigurationChange;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

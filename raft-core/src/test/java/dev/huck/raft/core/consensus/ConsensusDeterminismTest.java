@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  */
 class ConsensusDeterminismTest {
     /** The packages of the consensus core and of the data types that it uses. */
-    private static final List<String> PACKAGES = List.of("consensus", "model/cluster", "model/entry", "model/message");
+    private static final List<String> PACKAGES = List.of("raft/core/consensus", "runtime/cluster", "runtime/entry", "runtime/message");
 
     private static final Pattern NONDETERMINISTIC_CALLS = Pattern.compile(
             "System\\.(nanoTime|currentTimeMillis)|Instant\\.now|new Random\\(|ThreadLocalRandom|SecureRandom|\\bThread\\b"
@@ -40,7 +40,7 @@ class ConsensusDeterminismTest {
     private static List<String> violations(Pattern pattern) throws IOException {
         List<String> violations = new ArrayList<>();
         for (String name : PACKAGES) {
-            Path folder = EngineSources.find("dev/huck/raft/core/" + name).orElseThrow();
+            Path folder = EngineSources.find("dev/huck/" + name).orElseThrow();
             List<Path> sources;
             try (Stream<Path> files = Files.list(folder)) {
                 sources = files.filter(f -> f.toString().endsWith(".java"))

@@ -2,7 +2,7 @@ package dev.huck.raft.core.consensus;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.raft.core.model.cluster.RejectionReason;
+import dev.huck.runtime.cluster.RejectionReason;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.consensus.ScriptedRaftCluster.ScriptedNode;
-import dev.huck.raft.core.model.cluster.ConfigurationChange;
-import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.runtime.cluster.ConfigurationChange;
+import dev.huck.runtime.cluster.Member;
+import dev.huck.runtime.message.RaftMessage;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

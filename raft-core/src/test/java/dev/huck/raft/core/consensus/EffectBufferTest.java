@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.model.entry.LogEntryCodec;
-import dev.huck.raft.core.model.message.RaftMessage;
-import dev.huck.raft.core.model.message.RaftMessage.TimeoutNow;
+import dev.huck.runtime.entry.LogEntryCodec;
+import dev.huck.runtime.message.RaftMessage;
+import dev.huck.runtime.message.RaftMessage.TimeoutNow;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

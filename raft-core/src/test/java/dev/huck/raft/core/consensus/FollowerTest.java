@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.model.cluster.Member.VotingStatus;
-import dev.huck.raft.core.model.message.RaftMessage.AppendReply;
-import dev.huck.raft.core.model.message.RaftMessage.ChunkUnavailable;
-import dev.huck.raft.core.model.message.RaftMessage.InstallSnapshot;
-import dev.huck.raft.core.model.message.RaftMessage.PreVote;
-import dev.huck.raft.core.model.message.RaftMessage.ServeChunk;
-import dev.huck.raft.core.model.message.RaftMessage.SnapshotReply;
+import dev.huck.runtime.cluster.Member.VotingStatus;
+import dev.huck.runtime.message.RaftMessage.AppendReply;
+import dev.huck.runtime.message.RaftMessage.ChunkUnavailable;
+import dev.huck.runtime.message.RaftMessage.InstallSnapshot;
+import dev.huck.runtime.message.RaftMessage.PreVote;
+import dev.huck.runtime.message.RaftMessage.ServeChunk;
+import dev.huck.runtime.message.RaftMessage.SnapshotReply;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.ScriptedRaftCluster.ScriptedNode;
-import dev.huck.raft.core.model.cluster.RejectionReason;
-import dev.huck.raft.core.model.message.RaftMessage;
-import dev.huck.raft.core.model.message.RaftMessage.TimeoutNow;
+import dev.huck.runtime.cluster.RejectionReason;
+import dev.huck.runtime.message.RaftMessage;
+import dev.huck.runtime.message.RaftMessage.TimeoutNow;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -7,9 +7,9 @@ import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.consensus.ScriptedRaftCluster.ScriptedNode;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.HardState;
-import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.HardState;
+import dev.huck.runtime.entry.LogEntryCodec;
 import org.junit.jupiter.api.Test;
 
 /** Tests what a follower does with its existing log once it has received a complete snapshot (Raft §7). */

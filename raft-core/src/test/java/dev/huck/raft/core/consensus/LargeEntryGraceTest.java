@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogEntry;
-import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.runtime.entry.LogEntryCodec;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 

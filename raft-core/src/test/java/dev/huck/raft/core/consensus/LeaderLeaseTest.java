@@ -6,14 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.ScriptedRaftCluster.ScriptedNode;
-import dev.huck.raft.core.model.cluster.ConfigurationChange;
-import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.model.cluster.Member.VotingStatus;
-import dev.huck.raft.core.model.message.RaftMessage;
-import dev.huck.raft.core.model.message.RaftMessage.Append;
-import dev.huck.raft.core.model.message.RaftMessage.AppendReply;
-import dev.huck.raft.core.model.message.RaftMessage.RequestVote;
-import dev.huck.raft.core.model.message.RaftMessage.TimeoutNow;
+import dev.huck.runtime.cluster.ConfigurationChange;
+import dev.huck.runtime.cluster.Member;
+import dev.huck.runtime.cluster.Member.VotingStatus;
+import dev.huck.runtime.message.RaftMessage;
+import dev.huck.runtime.message.RaftMessage.Append;
+import dev.huck.runtime.message.RaftMessage.AppendReply;
+import dev.huck.runtime.message.RaftMessage.RequestVote;
+import dev.huck.runtime.message.RaftMessage.TimeoutNow;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 

@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.ScriptedRaftCluster.ScriptedNode;
-import dev.huck.raft.core.model.cluster.ConfigurationChange;
-import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
+import dev.huck.runtime.cluster.ConfigurationChange;
+import dev.huck.runtime.cluster.Member.SupportedVersions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

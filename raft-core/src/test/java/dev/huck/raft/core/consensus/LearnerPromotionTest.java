@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.core.consensus.ScriptedRaftCluster.ScriptedNode;
-import dev.huck.raft.core.model.cluster.ConfigurationChange;
-import dev.huck.raft.core.model.cluster.DataLossCause;
-import dev.huck.raft.core.model.cluster.HardState;
-import dev.huck.raft.core.model.cluster.Member.VotingStatus;
-import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.runtime.cluster.ConfigurationChange;
+import dev.huck.runtime.cluster.DataLossCause;
+import dev.huck.runtime.cluster.HardState;
+import dev.huck.runtime.cluster.Member.VotingStatus;
+import dev.huck.runtime.message.RaftMessage;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 

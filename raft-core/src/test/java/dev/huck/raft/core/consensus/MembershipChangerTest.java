@@ -7,14 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.ScriptedRaftCluster.ScriptedNode;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.ConfigurationChange;
-import dev.huck.raft.core.model.cluster.HardState;
-import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.model.cluster.Member.VotingStatus;
-import dev.huck.raft.core.model.cluster.RejectionReason;
-import dev.huck.raft.core.model.entry.LogEntryCodec;
-import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.ConfigurationChange;
+import dev.huck.runtime.cluster.HardState;
+import dev.huck.runtime.cluster.Member;
+import dev.huck.runtime.cluster.Member.VotingStatus;
+import dev.huck.runtime.cluster.RejectionReason;
+import dev.huck.runtime.entry.LogEntryCodec;
+import dev.huck.runtime.message.RaftMessage;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.model.cluster.ConfigurationChange;
-import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
-import dev.huck.raft.core.model.cluster.Member.VotingStatus;
-import dev.huck.raft.core.model.cluster.RejectionReason;
-import dev.huck.raft.core.model.message.RaftMessage.TimeoutNow;
+import dev.huck.runtime.cluster.ConfigurationChange;
+import dev.huck.runtime.cluster.Member.SupportedVersions;
+import dev.huck.runtime.cluster.Member.VotingStatus;
+import dev.huck.runtime.cluster.RejectionReason;
+import dev.huck.runtime.message.RaftMessage.TimeoutNow;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;

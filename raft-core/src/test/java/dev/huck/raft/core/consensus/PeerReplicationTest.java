@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.model.cluster.ConfigurationChange;
-import dev.huck.raft.core.model.message.RaftMessage;
-import dev.huck.raft.core.model.message.RaftMessage.AppendReply;
-import dev.huck.raft.core.model.message.RaftMessage.SnapshotReply;
+import dev.huck.runtime.cluster.ConfigurationChange;
+import dev.huck.runtime.message.RaftMessage;
+import dev.huck.runtime.message.RaftMessage.AppendReply;
+import dev.huck.runtime.message.RaftMessage.SnapshotReply;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

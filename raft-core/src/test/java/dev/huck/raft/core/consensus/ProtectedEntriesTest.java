@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.ConsensusLimits;
-import dev.huck.raft.core.model.cluster.DataLossCause;
-import dev.huck.raft.core.model.cluster.HardState;
-import dev.huck.raft.core.model.entry.CommittedTerms;
-import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.ConsensusLimits;
+import dev.huck.runtime.cluster.DataLossCause;
+import dev.huck.runtime.cluster.HardState;
+import dev.huck.runtime.entry.CommittedTerms;
+import dev.huck.runtime.entry.LogEntryCodec;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.DataLossCause;
-import dev.huck.raft.core.model.cluster.RejectionReason;
-import dev.huck.raft.core.model.message.RaftMessage;
-import dev.huck.raft.core.model.message.RaftMessage.TimeoutNow;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.DataLossCause;
+import dev.huck.runtime.cluster.RejectionReason;
+import dev.huck.runtime.message.RaftMessage;
+import dev.huck.runtime.message.RaftMessage.TimeoutNow;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

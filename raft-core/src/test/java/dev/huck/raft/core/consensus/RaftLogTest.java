@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.runtime.entry.LogEntryCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

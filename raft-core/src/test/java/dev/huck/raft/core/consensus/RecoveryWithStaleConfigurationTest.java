@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.huck.raft.core.consensus.ScriptedRaftCluster.ScriptedNode;
-import dev.huck.raft.core.model.cluster.ConfigurationChange;
-import dev.huck.raft.core.model.cluster.HardState;
-import dev.huck.raft.core.model.cluster.Member.VotingStatus;
+import dev.huck.runtime.cluster.ConfigurationChange;
+import dev.huck.runtime.cluster.HardState;
+import dev.huck.runtime.cluster.Member.VotingStatus;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.core.consensus.ScriptedRaftCluster.ScriptedNode;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.ConfigurationChange;
-import dev.huck.raft.core.model.cluster.HardState;
-import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.model.cluster.Member.VotingStatus;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.ConfigurationChange;
+import dev.huck.runtime.cluster.HardState;
+import dev.huck.runtime.cluster.Member;
+import dev.huck.runtime.cluster.Member.VotingStatus;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

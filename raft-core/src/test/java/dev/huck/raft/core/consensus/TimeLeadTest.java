@@ -3,9 +3,9 @@ package dev.huck.raft.core.consensus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.core.model.entry.LogEntryCodec;
-import dev.huck.raft.core.model.entry.ReplicatedTime;
-import dev.huck.raft.core.model.entry.TimeOfDay;
+import dev.huck.runtime.entry.LogEntryCodec;
+import dev.huck.runtime.entry.ReplicatedTime;
+import dev.huck.runtime.entry.TimeOfDay;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 

@@ -3,7 +3,7 @@ package dev.huck.raft.core.consensus;
 import static dev.huck.raft.core.consensus.ScriptedRaftCluster.MILLIS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.raft.core.model.cluster.ConfigurationChange;
+import dev.huck.runtime.cluster.ConfigurationChange;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

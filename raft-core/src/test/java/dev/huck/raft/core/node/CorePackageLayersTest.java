@@ -1,20 +1,21 @@
 package dev.huck.raft.core.node;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
-import dev.huck.raft.core.engine.ClusterAdmin;
-import dev.huck.raft.core.engine.ReplicatedMachine;
-import dev.huck.raft.core.engine.Replicator;
 import dev.huck.raft.core.testing.EngineSources;
+import dev.huck.runtime.engine.ClusterAdmin;
+import dev.huck.runtime.engine.ReplicatedMachine;
+import dev.huck.runtime.engine.Replicator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -27,40 +28,25 @@ import org.junit.jupiter.api.Test;
 /** The packages of raft-runtime and raft-core form layers: a package uses only the packages below it. */
 @Tag("ci")
 class CorePackageLayersTest {
-    private static final String ROOT = "dev.huck.raft.core.";
-    private static final Pattern IMPORT =
-            Pattern.compile("\nimport (?:static )?" + Pattern.quote(ROOT) + "([a-z.]+\\.[A-Z]\\w*)");
+    private static final Pattern ROOT = Pattern.compile("^dev\\.huck\\.(?:runtime\\.|raft\\.(?=core\\.))");
+    private static final Pattern IMPORT = Pattern.compile("\nimport (?:static )?(dev\\.huck[a-z.]+\\.[A-Z]\\w*)");
 
-    /** The top-level packages that each one may use. The server and the replica meet only in {@code engine}. */
-    private static final Map<String, Set<String>> ALLOWED = Map.ofEntries(
-            allow("model", ""),
-            allow("platform", "model"),
-            allow("engine", "model platform"),
-            allow("server", "model platform engine"),
-            allow("backup", "model platform engine server"),
-            allow("group", "model platform engine server backup"),
-            allow("runtime", "model platform engine server backup group"),
-            allow("consensus", "model"),
-            allow("replica", "model platform consensus engine"),
-            allow("offline", "model platform consensus server replica backup"),
-            allow("node", "model platform engine server backup group runtime consensus replica offline"));
+    private static final String DATA = "coverage cluster entry group.directory message";
+
+    /** The packages that an engine and the server share. They meet only in {@code engine}. */
+    private static final String SHARED =
+            DATA + " logging env metrics storage snapshot.file memorylog memory disk process engine clock";
 
     /** All packages that contain classes, from the bottom to the top. */
-    private static final List<String> ORDER = List.of(
-            """
-            model.coverage model.cluster model.entry model.group model.message
-            platform.logging platform.env platform.storage platform.memory platform.jvm
-            consensus consensus.invariant
-            engine engine.clock engine.reply
-            server.request server.proxy
-            server.acl server.catalog server.session server.feed server.program server.machine server.divergence server.queue server.pubsub
-            server.blocking server.forwarding server.proposal server.apply server.connection server.command
-            replica.recovery replica.wire replica.peer replica.bootstrap replica.monitor replica.membership
-            replica.loop
-            backup offline
-            group.env group.connection group.relay group.routing group.placement group.memory group.shard group.health group
-            runtime node"""
-                    .split("\\s+"));
+    private static final List<String> ORDER = words(
+            SHARED
+                    + """
+                     reply program user request catalog session feed.state blocking.state pubsub.state machine
+                    snapshot feed comparison queue pubsub blocking forwarding proposal apply connection
+                    group.env health redis command backup
+                    group.connection group.relay group.routing group.placement group.memory shard group node
+                    core.consensus core.consensus.invariant core.replica.recovery core.replica.wire core.replica.peer
+                    core.replica.bootstrap core.replica.monitor core.replica.membership core.replica.loop core.offline core.node""");
 
     private static final Set<Reference> references = new HashSet<>();
 
@@ -72,20 +58,15 @@ class CorePackageLayersTest {
     static void findReferences() throws IOException {
         for (JavaClass each : EngineSources.classes()) {
             Optional<Path> source = EngineSources.find(topLevelName(each).replace('.', '/') + ".java");
-            if (!each.getName().startsWith(ROOT) || each.getName().endsWith("package-info") || source.isEmpty()) {
+            if (each.getName().endsWith("package-info") || each.getName().equals("module-info") || source.isEmpty()) {
                 continue;
             }
-            String from = topLevelName(each).substring(ROOT.length());
-            references.add(new Reference(from, from));
+            String from = topLevelName(each);
+            add(from, from);
             for (Dependency dependency : each.getDirectDependenciesFromSelf()) {
-                String to = topLevelName(dependency.getTargetClass().getBaseComponentType());
-                if (to.startsWith(ROOT)) {
-                    references.add(new Reference(from, to.substring(ROOT.length())));
-                }
+                add(from, topLevelName(dependency.getTargetClass().getBaseComponentType()));
             }
-            IMPORT.matcher(Files.readString(source.get()))
-                    .results()
-                    .forEach(found -> references.add(new Reference(from, found.group(1))));
+            IMPORT.matcher(Files.readString(source.get())).results().forEach(found -> add(from, found.group(1)));
         }
         assertTrue(references.size() > 1000, "only " + references.size() + " references were found");
     }
@@ -106,28 +87,29 @@ class CorePackageLayersTest {
                         .toList());
     }
 
-    @Test
-    void topLevelPackagesUseOnlyTheAllowedPackages() {
+    @ParameterizedTest
+    @CsvSource({"core.consensus, " + DATA, "core.replica, " + SHARED})
+    void engineUsesNothingOfTheServer(String user, String allowed) {
         assertEquals(
                 List.of(),
                 references.stream()
-                        .filter(each -> !topOf(each.from()).equals(topOf(each.to())))
-                        .filter(each -> !ALLOWED.get(topOf(each.from())).contains(topOf(each.to())))
+                        .filter(each -> each.from().startsWith(user) && !each.to().startsWith("core."))
+                        .filter(each -> !words(allowed).contains(packageOf(each.to())))
                         .toList());
     }
 
     /** The messages between servers share their package with Raft's messages. */
     @Test
     void serverUsesNoRaftMessage() {
+        List<String> server = ORDER.subList(ORDER.indexOf("reply"), ORDER.indexOf("group.env"));
         Set<String> messages = new TreeSet<>();
         for (Reference each : references) {
-            if (Set.of("server", "engine").contains(topOf(each.from()))
-                    && packageOf(each.to()).equals("model.message")) {
+            if (server.contains(packageOf(each.from())) && packageOf(each.to()).equals("message")) {
                 messages.add(each.to());
             }
         }
         assertEquals(
-                Set.of("model.message.DigestMessage", "model.message.ForwardingMessage", "model.message.PeerMessage"),
+                Set.of("message.DigestMessage", "message.ForwardingMessage", "message.PeerMessage"),
                 messages);
     }
 
@@ -145,8 +127,14 @@ class CorePackageLayersTest {
                         .toList());
     }
 
-    private static Map.Entry<String, Set<String>> allow(String user, String used) {
-        return Map.entry(user, Set.of(used.split(" ")));
+    private static void add(String from, String to) {
+        if (ROOT.matcher(to).find()) {
+            references.add(new Reference(ROOT.matcher(from).replaceFirst(""), ROOT.matcher(to).replaceFirst("")));
+        }
+    }
+
+    private static List<String> words(String text) {
+        return List.of(text.split("\\s+"));
     }
 
     private static String topLevelName(JavaClass type) {
@@ -155,9 +143,5 @@ class CorePackageLayersTest {
 
     private static String packageOf(String className) {
         return className.substring(0, className.lastIndexOf('.'));
-    }
-
-    private static String topOf(String className) {
-        return className.substring(0, className.indexOf('.'));
     }
 }

@@ -3,9 +3,9 @@ package dev.huck.raft.core.node;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.raft.core.model.coverage.CoverageMark;
-import dev.huck.raft.core.model.coverage.CoverageRecorder;
 import dev.huck.raft.core.testing.EngineSources;
+import dev.huck.runtime.coverage.CoverageMark;
+import dev.huck.runtime.coverage.CoverageRecorder;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;

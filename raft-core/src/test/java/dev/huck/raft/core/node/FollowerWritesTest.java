@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.core.model.message.ForwardingMessage;
-import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.replica.wire.PeerEnvelope;
 import dev.huck.raft.core.testing.ManualCluster;
 import dev.huck.raft.core.testing.ManualCluster.TestNode;
+import dev.huck.runtime.message.ForwardingMessage;
+import dev.huck.runtime.message.RaftMessage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

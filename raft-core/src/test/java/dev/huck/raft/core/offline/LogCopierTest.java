@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.api.spi.LogStore;
-import dev.huck.raft.core.platform.memory.MemoryLogStore;
+import dev.huck.runtime.memorylog.MemoryLogStore;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,7 @@ package dev.huck.raft.core.testing;
 import dev.huck.raft.api.spi.CorruptLogException;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.platform.memory.MemoryLogStore;
+import dev.huck.runtime.memorylog.MemoryLogStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.TreeSet;

@@ -1,8 +1,9 @@
 package dev.huck.raft.core.testing;
 
-import dev.huck.raft.core.model.message.PeerMessage;
 import dev.huck.raft.core.replica.wire.MalformedFrameException;
 import dev.huck.raft.core.replica.wire.PeerCodec;
+import dev.huck.runtime.message.PeerMessage;
+import dev.huck.runtime.testing.TestTransport;
 import java.util.function.BiConsumer;
 
 /** A transport that passes the message of each frame to the test at once, with its destination address. */

@@ -3,7 +3,7 @@ package dev.huck.raft.core.testing;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.huck.raft.core.node.RaftNode;
-import dev.huck.raft.core.runtime.AbstractNode;
+import dev.huck.runtime.node.AbstractNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

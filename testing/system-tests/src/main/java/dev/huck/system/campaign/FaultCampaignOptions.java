@@ -1,7 +1,7 @@
 package dev.huck.system.campaign;
 
 import dev.huck.harness.RepositoryPaths;
-import dev.huck.raft.testkit.cli.ResumableRunLedgerFile;
+import dev.huck.simulator.cli.ResumableRunLedgerFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

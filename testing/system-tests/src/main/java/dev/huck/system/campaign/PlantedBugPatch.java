@@ -1,6 +1,6 @@
 package dev.huck.system.campaign;
 
-import dev.huck.raft.testkit.planted.PlantedBugRunner;
+import dev.huck.simulator.planted.PlantedBugRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,9 +25,7 @@ public final class PlantedBugPatch {
         for (Map.Entry<String, byte[]> type :
                 new PlantedBugRunner(home, 1, System.out).classes(bug).entrySet()) {
             Path name = Path.of(type.getKey().replace('.', '/') + ".class");
-            boolean isInCore =
-                    Files.isDirectory(home.resolve("raft-core/src/main/java").resolve(name.getParent()));
-            String module = isInCore ? "dev.huck.raft.core" : "dev.huck.raft.runtime";
+            String module = type.getKey().startsWith("dev.huck.raft.core.") ? "dev.huck.raft.core" : "dev.huck.raft.runtime";
             Path classes = folder.toAbsolutePath().resolve(module);
             Files.createDirectories(classes.resolve(name).getParent());
             Files.write(classes.resolve(name), type.getValue());

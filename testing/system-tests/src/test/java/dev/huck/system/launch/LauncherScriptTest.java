@@ -54,7 +54,7 @@ class LauncherScriptTest {
             Files.copy(BIN.resolve(file), root.resolve("bin").resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
         }
         StringBuilder modules = new StringBuilder();
-        for (String module : List.of("library/engine", "library/raft-testkit", "example-clone")) {
+        for (String module : List.of("library/engine", "testing/simulator", "example-clone")) {
             modules.append("    <module>").append(module).append("</module>\n");
             Files.createDirectories(root.resolve(module).resolve("src/main/java"));
             Files.writeString(
@@ -74,7 +74,7 @@ class LauncherScriptTest {
                 mkdir '%2$s/building' || echo overlapping >> '%1$s'
                 sleep 0.2
                 rmdir '%2$s/building'
-                for module in example-clone library/raft-testkit; do
+                for module in example-clone testing/simulator; do
                   case " $* " in *" $module "*) lib='%2$s'/$module/target/app/lib; mkdir -p "$lib"; touch "$lib/raft-core-1.jar" "$lib/${module#*/}-1.jar";; esac
                 done
                 """
@@ -143,7 +143,7 @@ class LauncherScriptTest {
     @Test
     void changedSourceInUnusedModuleTriggersNoRebuild() throws Exception {
         run(folder, List.of(root.resolve("bin/clone").toString()));
-        Path source = Files.writeString(root.resolve("library/raft-testkit/src/main/java/B.java"), "class B {}");
+        Path source = Files.writeString(root.resolve("testing/simulator/src/main/java/B.java"), "class B {}");
         Files.setLastModifiedTime(source, FileTime.from(Instant.now().plusSeconds(1)));
         run(folder, List.of(root.resolve("bin/clone").toString()));
         assertEquals(1, builds());
@@ -242,7 +242,7 @@ class LauncherScriptTest {
         assertEquals(List.of("build", "build"), Files.readAllLines(builds));
         assertTrue(
                 Files.readString(folder.resolve("huck-sim.err")).startsWith("huck-sim: building for the first time"));
-        assertTrue(Files.readString(folder.resolve("huck-sim.out")).contains("dev.huck.raft.testkit.cli.HuckSim"));
+        assertTrue(Files.readString(folder.resolve("huck-sim.out")).contains("dev.huck.simulator.cli.HuckSim"));
     }
 
     @Test

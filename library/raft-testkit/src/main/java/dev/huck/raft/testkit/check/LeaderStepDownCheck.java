@@ -4,7 +4,7 @@ import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
 import dev.huck.raft.core.consensus.invariant.InvariantViolationReporter;
 import dev.huck.raft.core.consensus.invariant.QuorumCounter;
-import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.runtime.cluster.Configuration;
 import java.util.Arrays;
 
 /**

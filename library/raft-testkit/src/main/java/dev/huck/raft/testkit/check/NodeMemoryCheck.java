@@ -2,9 +2,9 @@ package dev.huck.raft.testkit.check;
 
 import dev.huck.raft.core.consensus.invariant.InvariantViolationReporter;
 import dev.huck.raft.core.consensus.invariant.NodeMemoryView;
-import dev.huck.raft.core.engine.ConnectionMemoryView;
-import dev.huck.raft.core.model.cluster.ConsensusLimits;
-import dev.huck.raft.core.model.cluster.SessionLimits;
+import dev.huck.runtime.cluster.ConsensusLimits;
+import dev.huck.runtime.cluster.SessionLimits;
+import dev.huck.runtime.engine.ConnectionMemoryView;
 
 /**
  * Checks that a node's memory use outside its consensus core stays within its limits. This covers pending commands and

@@ -1,8 +1,8 @@
 package dev.huck.raft.testkit.cluster;
 
 import dev.huck.raft.api.spi.LogEntry;
-import dev.huck.raft.core.model.entry.LogEntryCodec;
-import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.runtime.entry.LogEntryCodec;
+import dev.huck.runtime.snapshot.file.SnapshotStore;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
-import dev.huck.raft.core.runtime.OfflineReplica;
+import dev.huck.runtime.node.OfflineReplica;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -7,7 +7,7 @@ import dev.huck.raft.api.Node;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Role;
-import dev.huck.raft.core.runtime.AbstractNode;
+import dev.huck.runtime.node.AbstractNode;
 import java.util.List;
 
 /** Waits for the steps of a rolling upgrade. */

@@ -1,6 +1,6 @@
 package dev.huck.raft.testkit.sim;
 
-import dev.huck.raft.core.model.coverage.CoverageMark;
+import dev.huck.runtime.coverage.CoverageMark;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

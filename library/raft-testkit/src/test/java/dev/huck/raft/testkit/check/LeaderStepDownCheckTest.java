@@ -3,10 +3,10 @@ package dev.huck.raft.testkit.check;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.raft.api.Role;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
-import dev.huck.raft.core.model.cluster.Member.VotingStatus;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.Member;
+import dev.huck.runtime.cluster.Member.SupportedVersions;
+import dev.huck.runtime.cluster.Member.VotingStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;

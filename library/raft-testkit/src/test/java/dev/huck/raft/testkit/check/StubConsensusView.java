@@ -2,7 +2,7 @@ package dev.huck.raft.testkit.check;
 
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
-import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.runtime.cluster.Configuration;
 
 /** A view of an empty consensus core; tests override the methods that they need. */
 interface StubConsensusView extends ConsensusView {

@@ -5,7 +5,7 @@ import dev.huck.raft.api.spi.LogDirectory;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.api.spi.LogStore;
-import dev.huck.raft.core.platform.memory.MemoryLogStore;
+import dev.huck.runtime.memorylog.MemoryLogStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -2,7 +2,6 @@ package dev.huck.raft.testkit.sim;
 
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
-import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.testkit.sim.cluster.InvariantChecker;
 import dev.huck.raft.testkit.sim.cluster.RaftNodeFactory;
 import dev.huck.raft.testkit.sim.cluster.SimCluster;
@@ -14,6 +13,7 @@ import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimRandom;
 import dev.huck.raft.testkit.sim.world.SimWorld;
+import dev.huck.runtime.cluster.Member;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.core.platform.storage.NodeFile;
-import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.testkit.sim.cluster.RaftNodeFactory;
 import dev.huck.raft.testkit.sim.profile.SimFaultKind;
 import dev.huck.raft.testkit.sim.profile.SimulationRunSpec;
@@ -17,6 +15,8 @@ import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimIoModel;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimWorld;
+import dev.huck.runtime.storage.NodeFile;
+import dev.huck.runtime.storage.NodeRecord;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;

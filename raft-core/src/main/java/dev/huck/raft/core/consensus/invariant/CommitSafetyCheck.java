@@ -1,7 +1,7 @@
 package dev.huck.raft.core.consensus.invariant;
 
 import dev.huck.raft.api.Role;
-import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.runtime.cluster.Configuration;
 
 /**
  * Checks that all nodes commit the same entry at each index, and that a quorum of the current configuration has the

@@ -1,7 +1,7 @@
 package dev.huck.raft.core.consensus.invariant;
 
 import dev.huck.raft.core.consensus.ConsensusMemoryUsage;
-import dev.huck.raft.core.model.cluster.ConsensusLimits;
+import dev.huck.runtime.cluster.ConsensusLimits;
 
 /**
  * Checks that the consensus core's memory stays within its limits: cached entries, unapplied proposals, entries passed

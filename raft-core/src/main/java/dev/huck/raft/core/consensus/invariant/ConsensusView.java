@@ -2,7 +2,7 @@ package dev.huck.raft.core.consensus.invariant;
 
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.runtime.cluster.Configuration;
 
 /** A read-only view of a node's consensus core, which the invariant checks read between two steps. */
 public interface ConsensusView {

@@ -1,8 +1,8 @@
 package dev.huck.raft.core.consensus.invariant;
 
 import dev.huck.raft.api.Role;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.Member;
 
 /**
  * Checks that a leader makes one membership change at a time and only after committing an entry of its own term, and

@@ -1,7 +1,7 @@
 package dev.huck.raft.core.consensus.invariant;
 
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.Member;
 import java.util.function.LongPredicate;
 
 /**

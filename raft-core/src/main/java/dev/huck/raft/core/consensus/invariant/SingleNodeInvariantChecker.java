@@ -1,6 +1,6 @@
 package dev.huck.raft.core.consensus.invariant;
 
-import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.runtime.cluster.Configuration;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,6 @@
 package dev.huck.raft.core.replica.bootstrap;
 
-import dev.huck.raft.core.platform.logging.EngineLogger;
+import dev.huck.runtime.logging.EngineLogger;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 

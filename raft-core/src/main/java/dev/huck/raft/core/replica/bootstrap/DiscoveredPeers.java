@@ -1,8 +1,8 @@
 package dev.huck.raft.core.replica.bootstrap;
 
-import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.model.message.BootstrapAnnouncement;
 import dev.huck.raft.core.replica.bootstrap.BootstrapElection.NodeState;
+import dev.huck.runtime.cluster.Member;
+import dev.huck.runtime.message.BootstrapAnnouncement;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;

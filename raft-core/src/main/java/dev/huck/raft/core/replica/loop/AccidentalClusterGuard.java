@@ -2,10 +2,10 @@ package dev.huck.raft.core.replica.loop;
 
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.replica.recovery.CreatedClusterMarker;
 import dev.huck.raft.core.replica.recovery.UnusedClusterMarker;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.env.NodeEnvironment;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 

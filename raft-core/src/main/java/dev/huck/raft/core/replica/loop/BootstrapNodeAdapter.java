@@ -4,9 +4,9 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.consensus.RaftEvent;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.replica.bootstrap.ClusterBootstrap;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.message.RaftMessage;
 import java.util.List;
 
 /**

@@ -1,11 +1,11 @@
 package dev.huck.raft.core.replica.loop;
 
 import dev.huck.raft.core.consensus.Raft;
-import dev.huck.raft.core.model.entry.CommittedTerms;
-import dev.huck.raft.core.platform.env.Disk;
-import dev.huck.raft.core.platform.env.EventThread;
-import dev.huck.raft.core.platform.logging.EngineLogger;
-import dev.huck.raft.core.platform.storage.CommitFile;
+import dev.huck.runtime.entry.CommittedTerms;
+import dev.huck.runtime.env.Disk;
+import dev.huck.runtime.env.EventThread;
+import dev.huck.runtime.logging.EngineLogger;
+import dev.huck.runtime.storage.CommitFile;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;

@@ -2,7 +2,7 @@ package dev.huck.raft.core.replica.loop;
 
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.core.consensus.Raft;
-import dev.huck.raft.core.platform.env.ReplicaIdentity;
+import dev.huck.runtime.env.ReplicaIdentity;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the consensus core's data-loss exceptions into errors that tell the operator what happened and what to do. */

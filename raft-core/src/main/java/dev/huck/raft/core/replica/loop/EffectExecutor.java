@@ -4,8 +4,8 @@ import dev.huck.raft.api.Redirect;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.RaftEffect;
 import dev.huck.raft.core.consensus.RaftEvent;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.platform.logging.EngineLogger;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.logging.EngineLogger;
 import org.slf4j.Logger;
 
 /**

@@ -2,9 +2,9 @@ package dev.huck.raft.core.replica.loop;
 
 import dev.huck.raft.core.consensus.Raft;
 import dev.huck.raft.core.consensus.RaftEvent;
-import dev.huck.raft.core.engine.ReplicatedMachine;
-import dev.huck.raft.core.platform.env.BatchExecutor;
-import dev.huck.raft.core.platform.jvm.CompactableLog;
+import dev.huck.runtime.disk.CompactableLog;
+import dev.huck.runtime.engine.ReplicatedMachine;
+import dev.huck.runtime.env.BatchExecutor;
 import java.util.function.Consumer;
 
 /** Compacts the log ahead of its snapshot interval, when the node's disk budget asks for that. Thread-safe. */

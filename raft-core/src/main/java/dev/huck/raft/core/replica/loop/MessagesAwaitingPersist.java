@@ -1,7 +1,7 @@
 package dev.huck.raft.core.replica.loop;
 
 import dev.huck.raft.core.consensus.RaftEffect.SendAfterPersist;
-import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.runtime.message.RaftMessage;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 

@@ -1,17 +1,17 @@
 package dev.huck.raft.core.replica.loop;
 
-import dev.huck.raft.core.model.group.GroupDirectory;
-import dev.huck.raft.core.model.message.BootstrapAnnouncement;
-import dev.huck.raft.core.model.message.DigestMessage;
-import dev.huck.raft.core.model.message.ForwardingMessage;
-import dev.huck.raft.core.model.message.JoinMessage;
-import dev.huck.raft.core.model.message.MemberStatusMessage;
-import dev.huck.raft.core.model.message.PeerMessage;
-import dev.huck.raft.core.model.message.RaftMessage;
-import dev.huck.raft.core.model.message.TransportMessage;
 import dev.huck.raft.core.replica.monitor.ClockMessenger;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
 import dev.huck.raft.core.replica.wire.PeerEnvelope;
+import dev.huck.runtime.group.directory.GroupDirectory;
+import dev.huck.runtime.message.BootstrapAnnouncement;
+import dev.huck.runtime.message.DigestMessage;
+import dev.huck.runtime.message.ForwardingMessage;
+import dev.huck.runtime.message.JoinMessage;
+import dev.huck.runtime.message.MemberStatusMessage;
+import dev.huck.runtime.message.PeerMessage;
+import dev.huck.runtime.message.RaftMessage;
+import dev.huck.runtime.message.TransportMessage;
 
 /**
  * Routes the peer messages that do not go directly to the consensus core: messages of other kinds, and Raft messages

@@ -2,7 +2,7 @@ package dev.huck.raft.core.replica.loop;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.engine.RequestContext;
+import dev.huck.runtime.engine.RequestContext;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Iterator;

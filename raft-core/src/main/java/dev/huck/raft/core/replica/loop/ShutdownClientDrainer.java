@@ -1,8 +1,8 @@
 package dev.huck.raft.core.replica.loop;
 
 import dev.huck.raft.api.spi.Transport;
-import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
+import dev.huck.runtime.memory.ClientMemoryBudget;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

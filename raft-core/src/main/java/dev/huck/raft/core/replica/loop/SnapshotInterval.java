@@ -1,7 +1,7 @@
 package dev.huck.raft.core.replica.loop;
 
 import dev.huck.raft.api.Options;
-import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.runtime.cluster.Member;
 import java.util.List;
 
 /**

@@ -1,12 +1,12 @@
 package dev.huck.raft.core.replica.membership;
 
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.message.MemberStatusMessage;
-import dev.huck.raft.core.platform.env.EventThread;
-import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.replica.peer.ClusterContactAddresses;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.env.EventThread;
+import dev.huck.runtime.logging.EngineLogger;
+import dev.huck.runtime.message.MemberStatusMessage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;

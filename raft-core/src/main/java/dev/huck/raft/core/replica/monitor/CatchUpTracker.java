@@ -2,7 +2,7 @@ package dev.huck.raft.core.replica.monitor;
 
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.Raft;
-import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.runtime.message.RaftMessage;
 
 /**
  * Learns from the leader's messages how far the cluster is. A node's own commit index does not tell, because it never
@@ -30,12 +30,12 @@ public final class CatchUpTracker {
         }
     }
 
-    /** See {@link dev.huck.raft.core.engine.EngineStatus#leaderCommitIndex}. */
+    /** See {@link dev.huck.runtime.engine.EngineStatus#leaderCommitIndex}. */
     public long leaderCommitIndex() {
         return leaderCommitIndex;
     }
 
-    /** See {@link dev.huck.raft.core.engine.EngineStatus#catchUpIndex}. */
+    /** See {@link dev.huck.runtime.engine.EngineStatus#catchUpIndex}. */
     public long catchUpIndex() {
         return catchUpIndex;
     }

@@ -2,17 +2,17 @@ package dev.huck.raft.core.replica.monitor;
 
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.Raft;
-import dev.huck.raft.core.engine.clock.ClockPoller;
-import dev.huck.raft.core.engine.clock.ClockReport;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.model.message.MemberStatusMessage;
-import dev.huck.raft.core.model.message.MemberStatusMessage.StatusReply;
-import dev.huck.raft.core.model.message.MemberStatusMessage.StatusRequest;
-import dev.huck.raft.core.platform.env.ClusterClock;
-import dev.huck.raft.core.platform.env.EventThread;
-import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
+import dev.huck.runtime.clock.ClockPoller;
+import dev.huck.runtime.clock.ClockReport;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.Member;
+import dev.huck.runtime.env.ClusterClock;
+import dev.huck.runtime.env.EventThread;
+import dev.huck.runtime.env.NodeEnvironment;
+import dev.huck.runtime.message.MemberStatusMessage;
+import dev.huck.runtime.message.MemberStatusMessage.StatusReply;
+import dev.huck.runtime.message.MemberStatusMessage.StatusRequest;
 import java.util.Map;
 
 /**

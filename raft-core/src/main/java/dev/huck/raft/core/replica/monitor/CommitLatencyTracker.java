@@ -1,6 +1,6 @@
 package dev.huck.raft.core.replica.monitor;
 
-import dev.huck.raft.core.platform.jvm.LatencyHistogram;
+import dev.huck.runtime.metrics.LatencyHistogram;
 
 /**
  * Measures the time from the leader's append of an entry until a majority has stored it. Used only on the event-loop

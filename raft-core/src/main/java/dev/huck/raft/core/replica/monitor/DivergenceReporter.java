@@ -1,10 +1,10 @@
 package dev.huck.raft.core.replica.monitor;
 
 import dev.huck.raft.api.NodeEvent;
-import dev.huck.raft.core.engine.StateDivergence;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.engine.StateDivergence;
+import dev.huck.runtime.logging.EngineLogger;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;

@@ -1,8 +1,8 @@
 package dev.huck.raft.core.replica.monitor;
 
-import dev.huck.raft.core.model.message.RaftMessage;
-import dev.huck.raft.core.platform.env.NodeEnvironment;
-import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.runtime.env.NodeEnvironment;
+import dev.huck.runtime.message.RaftMessage;
+import dev.huck.runtime.metrics.NodeMetrics;
 import java.util.HashMap;
 import java.util.Map;
 

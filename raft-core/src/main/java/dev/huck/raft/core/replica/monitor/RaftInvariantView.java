@@ -4,8 +4,8 @@ import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.consensus.Raft;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.DataLossCause;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.DataLossCause;
 
 /** Exposes the consensus core's state to the invariant checks. */
 public record RaftInvariantView(Raft raft) implements ConsensusView {

@@ -3,10 +3,10 @@ package dev.huck.raft.core.replica.monitor;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.consensus.Raft;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.DataLossCause;
-import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.DataLossCause;
+import dev.huck.runtime.cluster.Member;
+import dev.huck.runtime.message.RaftMessage;
 import java.util.ArrayList;
 import java.util.List;
 

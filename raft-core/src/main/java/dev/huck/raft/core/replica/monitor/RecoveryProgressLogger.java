@@ -2,12 +2,12 @@ package dev.huck.raft.core.replica.monitor;
 
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.core.consensus.RaftEffect;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.DataLossCause;
-import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.platform.env.NodeEnvironment;
-import dev.huck.raft.core.platform.logging.EngineLogger;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.DataLossCause;
+import dev.huck.runtime.cluster.Member;
+import dev.huck.runtime.env.NodeEnvironment;
+import dev.huck.runtime.logging.EngineLogger;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;

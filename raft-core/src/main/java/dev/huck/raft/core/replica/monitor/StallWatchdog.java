@@ -2,9 +2,9 @@ package dev.huck.raft.core.replica.monitor;
 
 import dev.huck.raft.api.NodeEvent;
 import dev.huck.raft.core.consensus.Raft;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.platform.logging.EngineLogger;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.Member;
+import dev.huck.runtime.logging.EngineLogger;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;

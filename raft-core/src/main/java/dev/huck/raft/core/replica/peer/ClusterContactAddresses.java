@@ -1,6 +1,6 @@
 package dev.huck.raft.core.replica.peer;
 
-import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.runtime.env.EventThread;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package dev.huck.raft.core.replica.peer;
 
-import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.runtime.message.RaftMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

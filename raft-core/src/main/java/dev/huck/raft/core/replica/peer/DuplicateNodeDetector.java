@@ -1,10 +1,10 @@
 package dev.huck.raft.core.replica.peer;
 
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.model.coverage.CoverageMark;
-import dev.huck.raft.core.model.message.MemberStatusMessage;
-import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.Member;
+import dev.huck.runtime.coverage.CoverageMark;
+import dev.huck.runtime.message.MemberStatusMessage;
+import dev.huck.runtime.storage.DataDirectoryIncarnation;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package dev.huck.raft.core.replica.peer;
 
 import dev.huck.raft.core.consensus.invariant.NodeMemoryView;
-import dev.huck.raft.core.model.message.ForwardingMessage;
-import dev.huck.raft.core.model.message.PeerMessage;
-import dev.huck.raft.core.model.message.RaftMessage;
-import dev.huck.raft.core.model.message.TransportMessage;
+import dev.huck.runtime.message.ForwardingMessage;
+import dev.huck.runtime.message.PeerMessage;
+import dev.huck.runtime.message.RaftMessage;
+import dev.huck.runtime.message.TransportMessage;
 import org.jspecify.annotations.Nullable;
 
 /**

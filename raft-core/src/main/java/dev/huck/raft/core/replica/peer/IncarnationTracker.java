@@ -1,16 +1,16 @@
 package dev.huck.raft.core.replica.peer;
 
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.coverage.CoverageMark;
-import dev.huck.raft.core.model.message.JoinMessage.OutdatedIncarnation;
-import dev.huck.raft.core.model.message.MemberStatusMessage;
-import dev.huck.raft.core.model.message.RaftMessage;
-import dev.huck.raft.core.platform.env.BatchExecutor;
-import dev.huck.raft.core.platform.logging.EngineLogger;
-import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
-import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.core.replica.wire.PeerEnvelope;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.coverage.CoverageMark;
+import dev.huck.runtime.env.BatchExecutor;
+import dev.huck.runtime.logging.EngineLogger;
+import dev.huck.runtime.message.JoinMessage.OutdatedIncarnation;
+import dev.huck.runtime.message.MemberStatusMessage;
+import dev.huck.runtime.message.RaftMessage;
+import dev.huck.runtime.storage.DataDirectoryIncarnation;
+import dev.huck.runtime.storage.NodeRecord;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,13 +1,13 @@
 package dev.huck.raft.core.replica.peer;
 
-import dev.huck.raft.core.model.message.BootstrapAnnouncement;
-import dev.huck.raft.core.model.message.DigestMessage;
-import dev.huck.raft.core.model.message.ForwardingMessage;
-import dev.huck.raft.core.model.message.JoinMessage;
-import dev.huck.raft.core.model.message.MemberStatusMessage;
-import dev.huck.raft.core.model.message.PeerMessage;
-import dev.huck.raft.core.model.message.RaftMessage;
-import dev.huck.raft.core.model.message.TransportMessage;
+import dev.huck.runtime.message.BootstrapAnnouncement;
+import dev.huck.runtime.message.DigestMessage;
+import dev.huck.runtime.message.ForwardingMessage;
+import dev.huck.runtime.message.JoinMessage;
+import dev.huck.runtime.message.MemberStatusMessage;
+import dev.huck.runtime.message.PeerMessage;
+import dev.huck.runtime.message.RaftMessage;
+import dev.huck.runtime.message.TransportMessage;
 import java.util.Map;
 import java.util.Objects;
 

@@ -1,13 +1,13 @@
 package dev.huck.raft.core.replica.peer;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.core.engine.ClusterAdmin;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.model.message.TransportMessage;
-import dev.huck.raft.core.platform.env.EventThread;
-import dev.huck.raft.core.platform.jvm.ProcessResources;
-import dev.huck.raft.core.platform.logging.EngineLogger;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.Member;
+import dev.huck.runtime.engine.ClusterAdmin;
+import dev.huck.runtime.env.EventThread;
+import dev.huck.runtime.logging.EngineLogger;
+import dev.huck.runtime.message.TransportMessage;
+import dev.huck.runtime.process.ProcessResources;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

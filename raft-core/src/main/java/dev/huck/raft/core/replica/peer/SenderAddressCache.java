@@ -1,6 +1,6 @@
 package dev.huck.raft.core.replica.peer;
 
-import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.runtime.cluster.Configuration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package dev.huck.raft.core.replica.recovery;
 
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.core.platform.env.Disk;
-import dev.huck.raft.core.platform.storage.FileReads;
+import dev.huck.runtime.env.Disk;
+import dev.huck.runtime.storage.FileReads;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package dev.huck.raft.core.replica.recovery;
 
 import dev.huck.raft.api.Options;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.Configuration.Settings;
-import dev.huck.raft.core.platform.logging.EngineLogger;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.Configuration.Settings;
+import dev.huck.runtime.logging.EngineLogger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -3,10 +3,10 @@ package dev.huck.raft.core.replica.recovery;
 import dev.huck.raft.api.spi.CorruptLogException;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogStore;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.entry.LogEntryCodec;
-import dev.huck.raft.core.platform.storage.NodeRecord;
-import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.entry.LogEntryCodec;
+import dev.huck.runtime.snapshot.file.SnapshotStore.SnapshotInfo;
+import dev.huck.runtime.storage.NodeRecord;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -1,14 +1,14 @@
 package dev.huck.raft.core.replica.recovery;
 
 import dev.huck.raft.api.Durability;
-import dev.huck.raft.core.model.cluster.ConsensusLimits;
-import dev.huck.raft.core.model.cluster.DataLossCause;
-import dev.huck.raft.core.platform.jvm.ProductionEnvironment;
-import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
-import dev.huck.raft.core.platform.storage.NodeFile;
-import dev.huck.raft.core.platform.storage.NodeRecord;
-import dev.huck.raft.core.platform.storage.SnapshotStore;
-import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
+import dev.huck.runtime.cluster.ConsensusLimits;
+import dev.huck.runtime.cluster.DataLossCause;
+import dev.huck.runtime.process.ProductionEnvironment;
+import dev.huck.runtime.snapshot.file.CorruptSnapshotException;
+import dev.huck.runtime.snapshot.file.SnapshotStore;
+import dev.huck.runtime.snapshot.file.SnapshotStore.SnapshotInfo;
+import dev.huck.runtime.storage.NodeFile;
+import dev.huck.runtime.storage.NodeRecord;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package dev.huck.raft.core.replica.recovery;
 
 import dev.huck.raft.api.spi.LogStore;
-import dev.huck.raft.core.model.cluster.DataLossCause;
-import dev.huck.raft.core.model.entry.LogEntryCodec;
-import dev.huck.raft.core.platform.env.Disk;
-import dev.huck.raft.core.platform.logging.EngineLogger;
-import dev.huck.raft.core.platform.storage.NodeRecord;
+import dev.huck.runtime.cluster.DataLossCause;
+import dev.huck.runtime.entry.LogEntryCodec;
+import dev.huck.runtime.env.Disk;
+import dev.huck.runtime.logging.EngineLogger;
+import dev.huck.runtime.storage.NodeRecord;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,16 +1,16 @@
 package dev.huck.raft.core.replica.wire;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.core.model.message.ForwardingMessage;
-import dev.huck.raft.core.model.message.ForwardingMessage.ClientDisconnected;
-import dev.huck.raft.core.model.message.ForwardingMessage.CommandBatch;
-import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedCommand;
-import dev.huck.raft.core.model.message.ForwardingMessage.ForwardedReply;
-import dev.huck.raft.core.model.message.ForwardingMessage.LinkClosed;
-import dev.huck.raft.core.model.message.ForwardingMessage.LinkOpened;
-import dev.huck.raft.core.model.message.ForwardingMessage.OpenLink;
-import dev.huck.raft.core.model.message.ForwardingMessage.OutstandingCommands;
-import dev.huck.raft.core.model.message.ForwardingMessage.ReplyBatch;
+import dev.huck.runtime.message.ForwardingMessage;
+import dev.huck.runtime.message.ForwardingMessage.ClientDisconnected;
+import dev.huck.runtime.message.ForwardingMessage.CommandBatch;
+import dev.huck.runtime.message.ForwardingMessage.ForwardedCommand;
+import dev.huck.runtime.message.ForwardingMessage.ForwardedReply;
+import dev.huck.runtime.message.ForwardingMessage.LinkClosed;
+import dev.huck.runtime.message.ForwardingMessage.LinkOpened;
+import dev.huck.runtime.message.ForwardingMessage.OpenLink;
+import dev.huck.runtime.message.ForwardingMessage.OutstandingCommands;
+import dev.huck.runtime.message.ForwardingMessage.ReplyBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

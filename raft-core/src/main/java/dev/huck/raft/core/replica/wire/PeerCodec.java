@@ -1,9 +1,9 @@
 package dev.huck.raft.core.replica.wire;
 
-import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.model.entry.Checksums;
-import dev.huck.raft.core.model.message.PeerMessage;
-import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
+import dev.huck.runtime.cluster.Member;
+import dev.huck.runtime.entry.Checksums;
+import dev.huck.runtime.message.PeerMessage;
+import dev.huck.runtime.storage.DataDirectoryIncarnation;
 import java.nio.ByteBuffer;
 import java.util.List;
 

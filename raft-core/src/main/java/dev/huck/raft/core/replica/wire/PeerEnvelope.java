@@ -1,7 +1,7 @@
 package dev.huck.raft.core.replica.wire;
 
-import dev.huck.raft.core.model.message.PeerMessage;
-import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
+import dev.huck.runtime.message.PeerMessage;
+import dev.huck.runtime.storage.DataDirectoryIncarnation;
 
 /**
  * A message between nodes, with the header fields that are needed to deliver it and to reject messages that are not

@@ -1,7 +1,7 @@
 package dev.huck.raft.core.replica.wire;
 
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.model.cluster.EnumCodes;
+import dev.huck.runtime.cluster.EnumCodes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.ConsensusMemoryUsage;
-import dev.huck.raft.core.model.cluster.ConsensusLimits;
+import dev.huck.runtime.cluster.ConsensusLimits;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,10 +2,10 @@ package dev.huck.raft.core.consensus.invariant;
 
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
-import dev.huck.raft.core.model.cluster.Member.VotingStatus;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.Member;
+import dev.huck.runtime.cluster.Member.SupportedVersions;
+import dev.huck.runtime.cluster.Member.VotingStatus;
 import java.util.List;
 
 /** A node's state as a test states it. The log consists of entries of the given terms, which follow the base. */

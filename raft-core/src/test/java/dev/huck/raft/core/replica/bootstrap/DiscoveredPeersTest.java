@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
-import dev.huck.raft.core.model.cluster.Member.VotingStatus;
-import dev.huck.raft.core.model.message.BootstrapAnnouncement;
 import dev.huck.raft.core.replica.bootstrap.DiscoveredPeers.DiscoveredPeer;
+import dev.huck.runtime.cluster.Member;
+import dev.huck.runtime.cluster.Member.SupportedVersions;
+import dev.huck.runtime.cluster.Member.VotingStatus;
+import dev.huck.runtime.message.BootstrapAnnouncement;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.engine.RequestContext;
-import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.runtime.engine.RequestContext;
+import dev.huck.runtime.entry.LogEntryCodec;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package dev.huck.raft.core.replica.monitor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.raft.core.platform.jvm.LatencyHistogram;
-import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.runtime.metrics.LatencyHistogram;
+import dev.huck.runtime.metrics.NodeMetrics;
 import org.junit.jupiter.api.Test;
 
 class CommitLatencyTrackerTest {

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.raft.api.NodeEvent;
 import dev.huck.raft.api.Role;
-import dev.huck.raft.core.platform.jvm.SlowSyncJfrEvent;
+import dev.huck.runtime.disk.SlowSyncJfrEvent;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

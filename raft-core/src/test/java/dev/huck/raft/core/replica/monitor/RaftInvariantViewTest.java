@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.core.consensus.Raft;
-import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.core.testing.ScriptedRaftDriver;
+import dev.huck.runtime.cluster.Member;
 import org.junit.jupiter.api.Test;
 
 /** The check for stale leases would pass whatever the engine does, if this view never showed a lease. */

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.Raft;
-import dev.huck.raft.core.model.cluster.Member.VotingStatus;
 import dev.huck.raft.core.testing.ScriptedRaftDriver;
+import dev.huck.runtime.cluster.Member.VotingStatus;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@ package dev.huck.raft.core.replica.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.raft.core.model.message.PeerMessage;
+import dev.huck.runtime.message.PeerMessage;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;

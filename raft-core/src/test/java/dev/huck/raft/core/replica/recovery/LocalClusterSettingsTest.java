@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.core.model.cluster.Configuration.Settings;
+import dev.huck.runtime.cluster.Configuration.Settings;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

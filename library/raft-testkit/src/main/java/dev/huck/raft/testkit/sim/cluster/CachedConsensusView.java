@@ -3,7 +3,7 @@ package dev.huck.raft.testkit.sim.cluster;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
-import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.runtime.cluster.Configuration;
 
 /**
  * A consensus core's state after an event. It is read once for all checks, because every event is checked and the core

@@ -1,12 +1,12 @@
 package dev.huck.raft.testkit.sim.cluster;
 
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
-import dev.huck.raft.core.platform.storage.DataDirectoryIncarnation;
-import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.testkit.sim.world.SimDisk;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimWorld;
+import dev.huck.runtime.storage.DataDirectoryIncarnation;
+import dev.huck.runtime.storage.NodeRecord;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package dev.huck.raft.testkit.sim.cluster;
 
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.replica.wire.MalformedFrameException;
 import dev.huck.raft.core.replica.wire.PeerCodec;
 import dev.huck.raft.core.replica.wire.PeerEnvelope;
 import dev.huck.raft.testkit.sim.world.SimRandom;
+import dev.huck.runtime.message.RaftMessage;
 import java.util.List;
 import java.util.zip.CRC32C;
 

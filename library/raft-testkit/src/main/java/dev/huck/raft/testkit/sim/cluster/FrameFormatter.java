@@ -1,10 +1,10 @@
 package dev.huck.raft.testkit.sim.cluster;
 
 import dev.huck.raft.api.spi.LogEntry;
-import dev.huck.raft.core.model.message.PeerMessage;
-import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.core.replica.wire.MalformedFrameException;
 import dev.huck.raft.core.replica.wire.PeerCodec;
+import dev.huck.runtime.message.PeerMessage;
+import dev.huck.runtime.message.RaftMessage;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.Collectors;

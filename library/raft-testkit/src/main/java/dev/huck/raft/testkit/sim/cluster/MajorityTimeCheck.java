@@ -1,9 +1,9 @@
 package dev.huck.raft.testkit.sim.cluster;
 
 import dev.huck.raft.api.spi.LogEntry;
-import dev.huck.raft.core.model.entry.LogEntryCodec;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimWorld;
+import dev.huck.runtime.entry.LogEntryCodec;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.huck.raft.testkit.sim.cluster;
 
-import dev.huck.raft.core.platform.storage.NodeFile;
-import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.testkit.sim.world.IoCrashInjector;
 import dev.huck.raft.testkit.sim.world.SimDisk;
 import dev.huck.raft.testkit.sim.world.SimIoModel;
+import dev.huck.runtime.storage.NodeFile;
+import dev.huck.runtime.storage.NodeRecord;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -1,15 +1,15 @@
 package dev.huck.raft.testkit.sim.cluster;
 
 import dev.huck.raft.core.consensus.invariant.VoteOncePerTerm;
-import dev.huck.raft.core.model.cluster.HardState;
-import dev.huck.raft.core.model.message.PeerMessage;
-import dev.huck.raft.core.model.message.RaftMessage;
-import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.core.replica.wire.MalformedFrameException;
 import dev.huck.raft.core.replica.wire.PeerCodec;
 import dev.huck.raft.testkit.sim.world.SimLog;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimWorld;
+import dev.huck.runtime.cluster.HardState;
+import dev.huck.runtime.message.PeerMessage;
+import dev.huck.runtime.message.RaftMessage;
+import dev.huck.runtime.storage.NodeRecord;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

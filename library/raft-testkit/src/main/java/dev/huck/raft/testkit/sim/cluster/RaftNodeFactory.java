@@ -8,10 +8,10 @@ import dev.huck.raft.core.consensus.ConsensusMemoryUsage;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
 import dev.huck.raft.core.consensus.invariant.NodeMemoryView;
 import dev.huck.raft.core.node.RaftNode;
-import dev.huck.raft.core.platform.env.NodeEnvironment;
 import dev.huck.raft.core.replica.monitor.RaftInvariantView;
 import dev.huck.raft.testkit.sim.world.SimNodeFactory;
 import dev.huck.raft.testkit.sim.world.SimNodeHandle;
+import dev.huck.runtime.env.NodeEnvironment;
 import java.util.function.Supplier;
 
 /** Opens real nodes for the simulator, with the same class that the engine uses. */

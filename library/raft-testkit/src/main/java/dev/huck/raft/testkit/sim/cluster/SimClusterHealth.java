@@ -1,12 +1,12 @@
 package dev.huck.raft.testkit.sim.cluster;
 
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.model.message.DigestMessage;
 import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimProcess;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.Member;
+import dev.huck.runtime.message.DigestMessage;
 
 /** Answers questions about the simulated cluster: whether it has a leader, has converged, and has all its data. */
 public final class SimClusterHealth {

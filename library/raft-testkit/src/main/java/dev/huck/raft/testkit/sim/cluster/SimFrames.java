@@ -1,8 +1,8 @@
 package dev.huck.raft.testkit.sim.cluster;
 
-import dev.huck.raft.core.model.message.RaftMessage.InstallSnapshot;
 import dev.huck.raft.core.replica.wire.MalformedFrameException;
 import dev.huck.raft.core.replica.wire.PeerCodec;
+import dev.huck.runtime.message.RaftMessage.InstallSnapshot;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,6 @@
 package dev.huck.raft.testkit.sim.cluster;
 
 import dev.huck.raft.api.spi.Gateway;
-import dev.huck.raft.core.model.message.RaftMessage.InstallSnapshot;
 import dev.huck.raft.testkit.sim.profile.SimFaultKind;
 import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
 import dev.huck.raft.testkit.sim.world.SimEvent.EventType;
@@ -9,6 +8,7 @@ import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimRandom;
 import dev.huck.raft.testkit.sim.world.SimWorld;
+import dev.huck.runtime.message.RaftMessage.InstallSnapshot;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

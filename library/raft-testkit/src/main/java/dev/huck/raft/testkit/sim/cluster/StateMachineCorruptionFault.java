@@ -2,13 +2,13 @@ package dev.huck.raft.testkit.sim.cluster;
 
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.NodeEvent;
-import dev.huck.raft.core.model.message.RaftMessage;
 import dev.huck.raft.testkit.sim.machine.RegisterMachine;
 import dev.huck.raft.testkit.sim.machine.StateMachineFaultInjector.BitFlipTarget;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimRandom;
 import dev.huck.raft.testkit.sim.world.SimWorld;
+import dev.huck.runtime.message.RaftMessage;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,13 +1,13 @@
 package dev.huck.raft.testkit.sim.faults;
 
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
-import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.testkit.sim.cluster.SimCluster;
 import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
 import dev.huck.raft.testkit.sim.world.SimEvent.EventType;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimRandom;
 import dev.huck.raft.testkit.sim.world.SimWorld;
+import dev.huck.runtime.cluster.Member;
 import java.util.ArrayList;
 import java.util.List;
 

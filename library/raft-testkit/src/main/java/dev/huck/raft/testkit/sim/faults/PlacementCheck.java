@@ -2,13 +2,13 @@ package dev.huck.raft.testkit.sim.faults;
 
 import dev.huck.raft.api.GroupInfo;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
-import dev.huck.raft.core.model.cluster.Member;
 import dev.huck.raft.testkit.sim.cluster.SimCluster;
 import dev.huck.raft.testkit.sim.cluster.SimClusterHealth;
 import dev.huck.raft.testkit.sim.cluster.SimGroup;
 import dev.huck.raft.testkit.sim.profile.SimPlacementProfile;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimWorld;
+import dev.huck.runtime.cluster.Member;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.BooleanSupplier;

@@ -2,15 +2,15 @@ package dev.huck.raft.testkit.sim.faults;
 
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.cluster.Member;
-import dev.huck.raft.core.model.cluster.Member.VotingStatus;
 import dev.huck.raft.testkit.sim.cluster.SimCluster;
 import dev.huck.raft.testkit.sim.world.SimEvent;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimRandom;
 import dev.huck.raft.testkit.sim.world.SimWorld;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.Member;
+import dev.huck.runtime.cluster.Member.VotingStatus;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,9 +2,9 @@ package dev.huck.raft.testkit.sim.profile;
 
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Durability;
-import dev.huck.raft.core.model.cluster.ConsensusLimits;
 import dev.huck.raft.testkit.sim.world.SimRandom;
 import dev.huck.raft.testkit.sim.world.SimWorld;
+import dev.huck.runtime.cluster.ConsensusLimits;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package dev.huck.raft.testkit.sim.world;
 
-import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.runtime.env.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.huck.raft.testkit.sim.world;
 
-import dev.huck.raft.core.platform.env.EventThread;
 import dev.huck.raft.testkit.sim.world.SimEvent.EventType;
+import dev.huck.runtime.env.EventThread;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.DoubleSupplier;

@@ -2,8 +2,8 @@ package dev.huck.raft.testkit.sim.world;
 
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
-import dev.huck.raft.core.model.cluster.Configuration;
-import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.entry.LogEntryCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

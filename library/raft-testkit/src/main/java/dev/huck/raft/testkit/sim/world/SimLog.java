@@ -2,7 +2,7 @@ package dev.huck.raft.testkit.sim.world;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.runtime.entry.LogEntryCodec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

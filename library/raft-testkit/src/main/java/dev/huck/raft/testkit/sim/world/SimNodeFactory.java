@@ -2,7 +2,7 @@ package dev.huck.raft.testkit.sim.world;
 
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.core.platform.env.NodeEnvironment;
+import dev.huck.runtime.env.NodeEnvironment;
 import java.util.function.Supplier;
 
 /** Opens the node under test in a simulated process. */

@@ -2,7 +2,7 @@ package dev.huck.raft.testkit.storm.reload;
 
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.core.node.RaftNode;
-import dev.huck.raft.core.runtime.AbstractNode;
+import dev.huck.runtime.node.AbstractNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -2,7 +2,7 @@ package dev.huck.raft.testkit.sim.world;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.runtime.env.EventThread;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

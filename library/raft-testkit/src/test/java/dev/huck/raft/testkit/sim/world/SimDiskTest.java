@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.runtime.env.Disk;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;

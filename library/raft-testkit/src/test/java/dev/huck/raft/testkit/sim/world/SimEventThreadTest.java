@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.runtime.env.EventThread;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

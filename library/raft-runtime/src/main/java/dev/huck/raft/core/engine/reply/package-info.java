@@ -1,2 +1,0 @@
-/** Destinations of replies: a client, a buffer until earlier replies are sent, another node, or a digest. */
-package dev.huck.raft.core.engine.reply;

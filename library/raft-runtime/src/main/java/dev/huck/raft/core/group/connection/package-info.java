@@ -1,2 +1,0 @@
-/** Connections inside a node: from a client's session to the server of one group. */
-package dev.huck.raft.core.group.connection;

@@ -1,2 +1,0 @@
-/** Divides the heap and the {@code maxmemory} of a node among its replicas. */
-package dev.huck.raft.core.group.memory;

@@ -1,2 +1,0 @@
-/** The cluster's members, configurations and settings: data types that every other package may use. */
-package dev.huck.raft.core.model.cluster;

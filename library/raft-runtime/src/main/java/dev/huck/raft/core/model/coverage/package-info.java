@@ -1,2 +1,0 @@
-/** Marks at the engine's rare branches, by which a simulated run proves which cases it has tested. */
-package dev.huck.raft.core.model.coverage;

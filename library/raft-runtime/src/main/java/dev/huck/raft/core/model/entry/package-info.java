@@ -1,2 +1,0 @@
-/** The content of a log entry: commands with their time and seed, or a configuration. */
-package dev.huck.raft.core.model.entry;

@@ -1,2 +1,0 @@
-/** The messages between nodes, as data; package {@code wire} turns them into bytes. */
-package dev.huck.raft.core.model.message;

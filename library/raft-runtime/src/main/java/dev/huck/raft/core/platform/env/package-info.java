@@ -1,2 +1,0 @@
-/** Interfaces to a node's environment: clocks, threads, files and randomness. The simulator replaces all of them. */
-package dev.huck.raft.core.platform.env;

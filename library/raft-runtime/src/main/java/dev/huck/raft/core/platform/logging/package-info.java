@@ -1,2 +1,0 @@
-/** The engine's loggers. */
-package dev.huck.raft.core.platform.logging;

@@ -1,2 +1,0 @@
-/** A log store without a disk, for tests and for trying things out. */
-package dev.huck.raft.core.platform.memory;

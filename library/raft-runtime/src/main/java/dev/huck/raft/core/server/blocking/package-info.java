@@ -1,5 +1,0 @@
-/**
- * Blocking commands: blocked clients, their wake-ups, delivery acknowledgements, and the redelivery of elements that
- * reached no client.
- */
-package dev.huck.raft.core.server.blocking;

@@ -1,9 +1,0 @@
-package dev.huck.raft.core.server.connection;
-
-import dev.huck.raft.api.Caller;
-
-/** A connection that may have reached a shard through that shard's own cluster port. */
-public interface ShardPortConnection {
-    /** See {@link Caller#isAtShardPort}. */
-    boolean isAtShardPort();
-}

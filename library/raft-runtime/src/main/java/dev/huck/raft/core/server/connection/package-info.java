@@ -1,2 +1,0 @@
-/** The code that runs on a connection's thread: it authorizes, routes and queues the commands of a client. */
-package dev.huck.raft.core.server.connection;

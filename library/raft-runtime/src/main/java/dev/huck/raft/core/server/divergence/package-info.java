@@ -1,2 +1,0 @@
-/** Compares state digests between members, and rebuilds a state machine that has diverged or failed. */
-package dev.huck.raft.core.server.divergence;

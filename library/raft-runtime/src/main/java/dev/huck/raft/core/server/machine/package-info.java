@@ -1,5 +1,0 @@
-/**
- * The replicated state that snapshots contain, and the deterministic execution of committed commands on that state.
- * This package knows neither connections nor consensus.
- */
-package dev.huck.raft.core.server.machine;

@@ -1,2 +1,0 @@
-/** Makes sure that a changed program gives each logged write the outcome that the write had before. */
-package dev.huck.raft.core.server.program;

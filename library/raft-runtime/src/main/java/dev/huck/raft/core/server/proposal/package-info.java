@@ -1,4 +1,0 @@
-/**
- * Turns the commands of all clients into proposals and read-index requests, for any engine. The classes run on the engine's event loop.
- */
-package dev.huck.raft.core.server.proposal;

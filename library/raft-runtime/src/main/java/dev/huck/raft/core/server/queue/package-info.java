@@ -1,2 +1,0 @@
-/** The per-connection queues through which a connection's thread passes commands to the state machine thread. */
-package dev.huck.raft.core.server.queue;

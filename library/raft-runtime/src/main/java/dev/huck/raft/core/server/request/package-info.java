@@ -1,2 +1,0 @@
-/** A client's command on its way into the log, as the connections and the event loop see it. */
-package dev.huck.raft.core.server.request;

@@ -1,0 +1,2 @@
+/** The state machine thread: applies committed entries, runs reads, and sends each connection's replies in order. */
+package dev.huck.runtime.apply;

@@ -1,0 +1,60 @@
+package dev.huck.runtime.backup;
+
+import dev.huck.raft.api.DirectoryCheck;
+import dev.huck.raft.api.DirectoryDamage;
+import dev.huck.raft.api.DirectoryInfo;
+import dev.huck.raft.api.LoggedEntry;
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.snapshot.file.SnapshotStore.SnapshotInfo;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+
+/** Lets the offline tools inspect a backup: a single snapshot file, which has neither a node's identity nor a log. */
+final class OfflineBackupInspector extends BackupInspector {
+    private final Path file;
+
+    OfflineBackupInspector(Path file) {
+        super(file, "is a file: only a node's directory has a log. To use a backup");
+        this.file = file;
+    }
+
+    @Override
+    public DirectoryInfo info() {
+        List<DirectoryDamage> damages = new ArrayList<>();
+        SnapshotInfo info = check(file, file.toString(), "backup", damages::add);
+        Configuration configuration = info == null ? Configuration.EMPTY : info.configuration();
+        return new DirectoryInfo(
+                file,
+                Optional.empty(),
+                Optional.empty(),
+                info == null ? List.of() : List.of(info.describe()),
+                configuration.describe(info == null ? 0 : info.position().index()),
+                configuration.members().stream()
+                        .map(member -> member.describe(OptionalLong.empty()))
+                        .toList(),
+                damages);
+    }
+
+    /** Counts the entries whose effects the backup has. */
+    @Override
+    public DirectoryCheck verify(Consumer<DirectoryDamage> found) {
+        SnapshotInfo info = check(file, file.toString(), "backup", found);
+        return info == null
+                ? new DirectoryCheck(0, 0, 0, 0, 1)
+                : new DirectoryCheck(
+                        info.position().index(),
+                        1,
+                        info.position().index(),
+                        info.position().term(),
+                        0);
+    }
+
+    @Override
+    public void read(long from, long to, Consumer<LoggedEntry> sink) {
+        throw notANodeDirectory();
+    }
+}

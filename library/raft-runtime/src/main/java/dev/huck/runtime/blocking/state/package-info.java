@@ -1,0 +1,2 @@
+/** The part of the replicated state that holds the blocked commands. */
+package dev.huck.runtime.blocking.state;

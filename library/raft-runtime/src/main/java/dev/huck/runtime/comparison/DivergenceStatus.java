@@ -1,0 +1,124 @@
+package dev.huck.runtime.comparison;
+
+import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.Member;
+import dev.huck.runtime.engine.StateDivergence;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Remembers how this replica differs from others, in results or in state, and describes that for the cluster's status.
+ * Thread-safe.
+ */
+public final class DivergenceStatus {
+    /** A rebuild may take less time than an operator's next look at the status, and its cause remains. */
+    private static final long REBUILD_REPORTED_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    private final long self;
+    private final String group;
+    private final LongSupplier clock;
+    private Configuration configuration = Configuration.EMPTY;
+
+    /** The members that differ from this replica although no majority has decided, each with the finding. */
+    private final Map<Long, StateDivergence> undecided = new TreeMap<>();
+
+    /** The last finding that this replica differs from the majority. */
+    private @Nullable StateDivergence own;
+
+    private boolean isRebuilt;
+    private boolean isUnrecoverable;
+    private long rebuiltAt;
+
+    /** @param clock a monotonic clock */
+    public DivergenceStatus(long self, String group, LongSupplier clock) {
+        this.self = self;
+        this.group = group;
+        this.clock = clock;
+    }
+
+    synchronized void onConfiguration(Configuration applied) {
+        configuration = applied;
+        undecided.keySet().removeIf(member -> applied.member(member) == null);
+    }
+
+    synchronized void onDivergence(StateDivergence finding) {
+        for (long member : finding.others()) {
+            if (finding.outlier() == 0 && configuration.member(member) != null) {
+                undecided.put(member, finding);
+            } else {
+                undecided.remove(member); // The outlier reports its own problem.
+            }
+        }
+        if (finding.outlier() == self) {
+            own = finding;
+            isRebuilt = false;
+        }
+    }
+
+    /** Equal results do not show that the states are equal. */
+    public synchronized void onEqualResults(long member) {
+        undecided.computeIfPresent(member, (same, finding) -> finding.part() == null ? null : finding);
+    }
+
+    synchronized void onEqualStates(Set<Long> members) {
+        undecided.keySet().removeAll(members);
+    }
+
+    synchronized void onUnrecoverable() {
+        isUnrecoverable = true;
+    }
+
+    synchronized void onStateReplaced() {
+        undecided.clear();
+        isUnrecoverable = false;
+        if (own != null && !isRebuilt) {
+            isRebuilt = true;
+            rebuiltAt = clock.getAsLong();
+        }
+    }
+
+    /**
+     * Describes this replica's problem.
+     *
+     * @param node this node's id
+     * @return null if the replica has none
+     */
+    public synchronized @Nullable String describe(String node) {
+        String state = "The state of the group " + group + " on node " + node;
+        if (own != null && !isRebuilt) {
+            return state + " differs from that on the other nodes (" + own.location() + "), so the node "
+                    + (isUnrecoverable
+                            ? "does not serve the group. If the nodes run different programs, it may be the only node with"
+                                    + " the right data: keep its directory, and start all nodes with the previous program. Otherwise"
+                                    + " empty its directory and let it join again."
+                            : "is rebuilding it.");
+        }
+        if (!undecided.isEmpty()) {
+            return state + " differs from that on " + nodes(undecided.keySet()) + " ("
+                    + undecided.values().iterator().next().location()
+                    + "), and no majority shows that a single node is wrong: decide that, and let the other nodes join again with empty"
+                    + " directories.";
+        }
+        return own != null && clock.getAsLong() - rebuiltAt < REBUILD_REPORTED_NANOS
+                ? state + " differed from that on the other nodes (" + own.location()
+                        + "), and was rebuilt: look for nondeterministic code, or faulty hardware."
+                : null;
+    }
+
+    /** Names members, such as "node 2" or "the nodes 2, 3". */
+    synchronized String nodes(Collection<Long> storeIds) {
+        return (storeIds.size() == 1 ? "node " : "the nodes ")
+                + storeIds.stream().map(this::nodeId).sorted().collect(Collectors.joining(", "));
+    }
+
+    private String nodeId(long storeId) {
+        Member member = configuration.member(storeId);
+        return member == null ? "(removed)" : member.nodeId();
+    }
+}

@@ -1,0 +1,702 @@
+package dev.huck.runtime.connection;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.Groups;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.ReadOptions;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.internal.PermissionHolder;
+import dev.huck.raft.api.spi.ClientConnection;
+import dev.huck.raft.api.spi.PeerQuerySession;
+import dev.huck.raft.api.spi.ReplySink;
+import dev.huck.raft.api.spi.Session;
+import dev.huck.raft.api.spi.SessionDetails;
+import dev.huck.raft.api.spi.TrackingOptions;
+import dev.huck.runtime.apply.StateMachineRunner;
+import dev.huck.runtime.apply.StateMachineStartup;
+import dev.huck.runtime.engine.ConnectionMemoryView;
+import dev.huck.runtime.entry.SessionTag;
+import dev.huck.runtime.logging.AuditLog;
+import dev.huck.runtime.logging.AuditLog.Actor;
+import dev.huck.runtime.reply.ApplicationErrors;
+import dev.huck.runtime.user.AclUser;
+import dev.huck.runtime.user.ConnectionPrincipal;
+import dev.huck.runtime.user.Latin1Strings;
+import dev.huck.runtime.user.LoginName;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The session of one client: has the client's login, settings and state of {@code MULTI}, and passes each command to the client's
+ * {@linkplain ClientChannels channels}. Those are a single channel until the client needs a second group. Connection's
+ * thread only, unless stated otherwise.
+ */
+public final class ClientSession
+        implements Session, PeerQuerySession, ConnectionMemoryView, ConnectionRegistry.RegisteredSession {
+    private static final String NO_TRACKING_ERROR =
+            "ERR client side caching is not supported by this application: CLIENT TRACKING can only be OFF";
+
+    private final ClientConnection connection;
+    private final SharedConnectionContext context;
+    private final StateMachineRunner runner;
+    private final CommandResolver resolver;
+    /** The channel of the group to which the client has connected. */
+    private final GroupChannel home;
+
+    /** Null if the client stays in its group. */
+    private final @Nullable RouterFactory routers;
+
+    private final StartupAdmission admission;
+    private final RefusedSelection selection = new RefusedSelection();
+
+    private volatile ClientChannels channels;
+    private volatile ConnectionSettings settings;
+    /** The client's user; null for a client with all permissions. */
+    private volatile @Nullable ConnectionPrincipal principal;
+
+    private volatile String selectedGroup;
+    private int unflushedCommands;
+    /** Whether the engine has answered an {@code AUTH} of this client. */
+    private boolean usesLogin;
+
+    /** Null until the client's first audited command. */
+    private @Nullable SessionAudit audit;
+
+    private volatile boolean isAudited;
+    private volatile String forwardedFor = "";
+
+    /**
+     * Whether the commands that the router has accepted leave the client in {@code MULTI}. Those commands may still be
+     * delayed, or on their way to another node. Without a router, the state machine sees each command at once and is asked.
+     */
+    private boolean isInTransaction;
+
+    /** Opens the session of a client of the node's port. */
+    public ClientSession(ClientConnection client, SharedConnectionContext context, StateMachineRunner runner) {
+        this(client, context, runner, ClientKind.EXTERNAL, context.newPrincipal(client.remote(), client::description));
+    }
+
+    /** @param principal the client's user; null to grant all permissions */
+    public ClientSession(
+            ClientConnection client,
+            SharedConnectionContext context,
+            StateMachineRunner runner,
+            ClientKind kind,
+            @Nullable ConnectionPrincipal principal) {
+        this.connection = client;
+        this.context = context;
+        this.runner = runner;
+        this.resolver = new CommandResolver(context);
+        this.principal = principal;
+        this.admission = new StartupAdmission(context, principal == null, this::setPrincipal);
+        this.settings = ConnectionSettings.INITIAL.withLogin(principal == null ? null : principal.login());
+        this.home = new GroupChannel(connection, context, runner, kind, 0, principal);
+        this.channels = home;
+        this.routers = kind == ClientKind.EXTERNAL && context.group() instanceof RouterFactory factory ? factory : null;
+        this.selectedGroup = context.group().name();
+        this.isAudited = kind == ClientKind.EXTERNAL;
+        if (principal != null) {
+            context.connections().register(this);
+        }
+    }
+
+    /** Returns the channel of the group to which the client has connected. */
+    public GroupChannel home() {
+        return home;
+    }
+
+    /** Returns the current settings. The transport keeps the name and the protocol. */
+    private ConnectionSettings settings() {
+        ConnectionSettings current = settings;
+        if (current.protocol() != connection.protocol() || !current.name().equals(connection.name())) {
+            current = current.withClient(connection.name(), connection.protocol());
+            settings = current;
+        }
+        return current;
+    }
+
+    // ---- channels
+
+    /** Selects a group without a command, and without a check of the client's permission. */
+    public void select(String group) {
+        selection.setGroupRefused(false);
+        if (channels instanceof GroupRouter router) {
+            router.useGroup(group);
+        } else if (routers != null && !group.equals(Groups.DEFAULT)) {
+            onGroupSelected(group);
+            channels = routers.openRouter(this, group);
+        }
+    }
+
+    String selectedGroup() {
+        return selectedGroup;
+    }
+
+    /** Notes the client's group, so that the client is disconnected if its user loses that group. Thread-safe. */
+    public void onGroupSelected(String group) {
+        selectedGroup = group;
+    }
+
+    /** Returns the channels, after opening a router if the cluster has shards, or if the command selects a group. */
+    private ClientChannels channelsFor(@Nullable Command command) {
+        ClientChannels current = channels;
+        if (current instanceof GroupChannel) {
+            boolean selects = command != null && selectsAnotherGroup(command);
+            if (routers != null
+                    && !runner.startup().isStarting()
+                    && ((selects && isLoggedIn())
+                            || (context.group().isSharded() && home.caller().attachment() == null))) {
+                current = routers.openRouter(this, Groups.DEFAULT);
+                channels = current;
+            } else if (selects) {
+                selection.setGroupRefused(true); // The channel reports the error.
+            }
+        }
+        return current;
+    }
+
+    private boolean selectsAnotherGroup(Command command) {
+        String group = home.groupSelectedBy(command);
+        return group != null && !group.equals(context.group().name()) && !home.collects(command);
+    }
+
+    // ---- commands
+
+    @Override
+    public void submit(Command command) {
+        if (command.name().equals("auth") && isLogin(command)) {
+            submitLogin(command);
+        } else {
+            submit(command, ReadOptions.DEFAULT);
+        }
+    }
+
+    /** Submits a command with its own read options; unset options are taken from the settings. */
+    public void submit(Command command, ReadOptions options) {
+        unflushedCommands++;
+        if ((!admission.isComplete() || selection.exists()) && refuse(command)) {
+            return;
+        }
+        ClientChannels to = channelsFor(command);
+        if (ReadOptionsSyntax.isChange(command)) {
+            changeReadOptions(command);
+        }
+        ClientChannels.ReplyObserver observer = context.commands().mayBeAudited(command.name()) ? audit(command) : null;
+        to.submit(command, options, settings());
+        if (observer != null) {
+            to.observeReply(observer, settings);
+        }
+    }
+
+    /** Answers with an error and returns true if the node does not know the users, or if the client's selection was refused. */
+    private boolean refuse(Command command) {
+        String notAdmitted = admissionRefusal(command);
+        boolean isQueued = collects(command);
+        if (!isQueued && home.groupSelectedBy(command) != null) {
+            selection.setGroupRefused(notAdmitted != null);
+        }
+        String error = notAdmitted == null && isLoggedIn() ? selection.refusal(command, context) : notAdmitted;
+        if (error == null) {
+            return false;
+        }
+        if (isQueued || (notAdmitted != null && beginsTransaction(command))) {
+            home.replies().abort(); // A part of the transaction might run without this command.
+        }
+        channels.answer(channel -> channel.error(error), settings());
+        return true;
+    }
+
+    private static boolean beginsTransaction(Command command) {
+        return command.name().equals("multi") || command.name().equals("watch");
+    }
+
+    private @Nullable String admissionRefusal(Command command) {
+        String refusal = admission.refusal(command, principal);
+        if (admission.isRevoked()) {
+            home.replies().abort();
+        }
+        return refusal;
+    }
+
+    /** Returns the observer that writes the command's audit line; null if the command gets no line. */
+    private ClientChannels.@Nullable ReplyObserver audit(Command sent) {
+        Command command = SessionTag.isTagged(sent) ? SessionTag.carried(sent) : sent;
+        if (!isAudited
+                || !context.commands().mayBeAudited(command.name())
+                || !AuditLog.isAudited(resolver.lookUp(command).spec())) {
+            return null;
+        }
+        if (audit == null) {
+            audit = new SessionAudit();
+        }
+        String user = isTrusted() || !isLoggedIn() ? null : user();
+        boolean isQueued = channels instanceof GroupChannel ? home.caller().isInTransaction() : isInTransaction;
+        boolean hasNoReply = command.name().equals("shutdown")
+                && context.commands().lookUp(command).isBuiltIn();
+        return audit.begin(
+                new Actor(user, connection.remote(), forwardedFor, selectedGroup, database()),
+                command,
+                isQueued || hasNoReply);
+    }
+
+    /** Leaves the audit lines out, for a client that runs a part of another client's command. Thread-safe. */
+    void skipAudit() {
+        isAudited = false;
+    }
+
+    /** Thread-safe. */
+    void setForwardedFor(String address) {
+        forwardedFor = address;
+    }
+
+    /** The change applies to the next command at once, although a channel confirms it only after the earlier replies. */
+    private void changeReadOptions(Command command) {
+        if (!home.mustWaitForStartup(command) && !collects(command) && mayRun(command)) {
+            try {
+                settings = settings.withReads(ReadOptionsSyntax.parse(command));
+            } catch (CommandException invalid) {
+                // The channel reports the error.
+            }
+        }
+    }
+
+    @Override
+    public void reply(Consumer<ReplySink> respond) {
+        channels.reply(respond, settings());
+    }
+
+    @Override
+    public void replyAfterAskingPeers(Command command, BiConsumer<List<String>, Reply> respond) {
+        replyAfterQuery(
+                command, peers -> peers.ask(command).thenApply(answers -> reply -> respond.accept(answers, reply)));
+    }
+
+    @Override
+    public int peerCount() {
+        return Math.max(0, context.cluster().status().members().size() - 1);
+    }
+
+    @Override
+    public void replyAfterQuery(Command command, Function<Peers, CompletionStage<Consumer<Reply>>> query) {
+        channels.answer(
+                channel -> channel.answerLater(() -> query.apply(context.cluster()::askPeers), command), settings());
+    }
+
+    @Override
+    public void unblock(Session other, boolean withError) {
+        if (other instanceof ClientSession blocked) {
+            channels.answer(
+                    channel -> channel.answerLater(
+                            () -> blocked.channels
+                                    .unblock(withError)
+                                    .thenApply(wasBlocked -> reply -> reply.integer(wasBlocked ? 1 : 0)),
+                            Command.of("client", "unblock")),
+                    settings());
+        } else {
+            reply(sink -> sink.integer(0));
+        }
+    }
+
+    // ---- questions about a command
+
+    /** Asks the state machine only about a command that it does not declare, as it may mistake the question for a command. */
+    @Override
+    public boolean knows(Command command) {
+        Machine machine = channels.machine();
+        if (context.commands().lookUp(command).isBuiltIn()
+                || (machine != null && machine.commands().contains(command.name()))) {
+            return true;
+        }
+        return channels instanceof GroupChannel
+                ? home.isRecognized(command)
+                : machine == null || machine.commands().specs().isEmpty();
+    }
+
+    @Override
+    public boolean writes(Command command) {
+        Machine machine = channels.machine();
+        if (machine == null) {
+            return true;
+        }
+        CommandLookup lookup = context.commands().lookUp(command);
+        CommandSpec spec = lookup.isFound() ? lookup.spec() : machine.commands().spec(command);
+        return spec == null
+                ? machine.commands().specs().isEmpty()
+                : spec.flags().contains("write") || spec.flags().contains("may_replicate");
+    }
+
+    @Override
+    public boolean mustWaitForStartup(Command command) {
+        return home.mustWaitForStartup(command) || admission.mustWait(command, principal);
+    }
+
+    @Override
+    public boolean servesWhileFull(Command command) {
+        return context.commands().servesWhileFull(command);
+    }
+
+    @Override
+    public @Nullable String refusal(Command command) {
+        String notAdmitted = admissionRefusal(command);
+        return notAdmitted == null
+                ? resolver.resolve(command, principal, this::collects).refusal()
+                : notAdmitted;
+    }
+
+    /** Like {@link #refusal}, but records no denial, because a channel will check the command in its turn. */
+    private boolean mayRun(Command command) {
+        ConnectionPrincipal user = principal;
+        return user == null || resolver.mayRun(command, user);
+    }
+
+    // ---- the transaction
+
+    /** Whether the client of a router is between {@code MULTI} and the end of that transaction. */
+    public boolean isInTransaction() {
+        return isInTransaction;
+    }
+
+    /**
+     * Begins or ends the transaction, if a command that the router has accepted does so.
+     *
+     * @param machine a state machine of the selected group's kind; null if the kind is unknown
+     * @param mayChangeGroup whether an unanswered command may still select a group with another state machine
+     * @param isSharded whether commands go to the shards of their keys
+     */
+    public void updateTransaction(
+            Command command, @Nullable Machine machine, boolean mayChangeGroup, boolean isSharded) {
+        // The table may be unknown, or be that of the previous group. An empty table assumes Redis's names.
+        CommandTable table = machine == null ? CommandTable.EMPTY : machine.commands();
+        boolean isDeclared = table.contains(command.name());
+        switch ((isDeclared ? table : CommandTable.EMPTY).tips(command.name()).transaction()) {
+            case BEGIN ->
+                isInTransaction |= command.count() == 0
+                        && (mayChangeGroup || machine == null || isDeclared)
+                        && (!isSharded || mayRun(command));
+            case COMMIT, DISCARD -> isInTransaction = false;
+            default -> {}
+        }
+    }
+
+    @Override
+    public boolean collects(Command command) {
+        return channels instanceof GroupChannel
+                ? home.collects(command)
+                : isInTransaction && !context.commands().lookUp(command).hasFlag("never_queued");
+    }
+
+    // ---- the login
+
+    /** Whether the client has all permissions without a login. */
+    public boolean isTrusted() {
+        return principal == null;
+    }
+
+    /**
+     * Whether the engine must answer an {@code AUTH} that the transport has submitted. A transport with its own {@code AUTH}
+     * submits it only for a transaction. A state machine's {@code AUTH} is older than the engine's, so it stays in use for
+     * clients that need no login.
+     */
+    private boolean isLogin(Command auth) {
+        return !isTrusted()
+                && !context.commands().lookUp(auth).isFound()
+                && (usesLogin || !isLoggedIn() || !knows(auth));
+    }
+
+    /** Answers {@code AUTH [user] password}. */
+    void submitLogin(Command auth) {
+        usesLogin = true;
+        int last = auth.count() - 1;
+        String error;
+        if (last < 0 || last > 1) {
+            error = ApplicationErrors.message(CommandException.wrongNumberOfArguments(auth));
+        } else {
+            error = login(last == 0 ? null : auth.string(0), auth.bytes(last));
+        }
+        reply(error == null ? ReplySink::ok : sink -> sink.error(error));
+    }
+
+    /** Only a client of the node's port may name a group. An in-process client may serve several users, as for HTTP. */
+    @Override
+    public @Nullable String login(@Nullable String user, byte[] password) {
+        ConnectionPrincipal before = principal;
+        if (before == null) {
+            return null;
+        }
+        LoginName name = user == null || SingleReplyConnection.includes(connection)
+                ? null
+                : LoginName.parse(user, this::hasUser);
+        String as = name == null ? user : name.user();
+        String group = name == null ? null : name.group();
+        ConnectionPrincipal.LoginResult result = before.logIn(as == null ? null : Latin1Strings.of(as), password);
+        String error =
+                result.error() == null && group != null ? groupRefusal(result.principal(), group) : result.error();
+        if (error == null) {
+            setPrincipal(result.principal());
+            admission.onLogin(password);
+            selection.setLoginRefused(false);
+            if (group != null) {
+                select(group);
+            }
+        } else if (group != null) {
+            selection.setLoginRefused(true);
+        }
+        if (result.delayNanos() > 0) {
+            channels.pause(result.delayNanos());
+        }
+        return error;
+    }
+
+    /** Returns why a login can't select a group; otherwise null. Whether the group exists shows at each command. */
+    private @Nullable String groupRefusal(ConnectionPrincipal user, String group) {
+        if (!home.maySelect(user, group)) {
+            return "NOPERM this user has no permissions to select the group of this login";
+        } else if (runner.startup().isStarting()) {
+            return StateMachineStartup.STARTING_ERROR;
+        } else if (group.equals(selectedGroup)) {
+            return null;
+        } else if (routers == null) {
+            return "ERR this node has only one group";
+        }
+        return database() == 0 && !collects(Command.of("ping"))
+                ? null
+                : "ERR a group can only be selected in database 0, and outside of a transaction";
+    }
+
+    private void setPrincipal(ConnectionPrincipal user) {
+        principal = user;
+        settings = settings.withLogin(user.login());
+    }
+
+    @Override
+    public boolean isLoggedIn() {
+        ConnectionPrincipal user = principal;
+        return user == null || user.isAuthenticated();
+    }
+
+    @Override
+    public String user() {
+        ConnectionPrincipal user = principal;
+        return user == null ? AclUser.DEFAULT : user.displayName();
+    }
+
+    @Override
+    public boolean hasUser(String name) {
+        return context.authenticator().user(Latin1Strings.of(name)) != null;
+    }
+
+    @Override
+    public void recheckPermissions() {
+        ConnectionPrincipal user = principal;
+        if (user != null && (user.hasLostGroup(selectedGroup) || !home.isPermittedFor(user))) {
+            home.replies().abort();
+        }
+    }
+
+    /** See {@link PermissionHolder}. Thread-safe. */
+    void disconnectUnlessPermitted(Command command) {
+        ConnectionPrincipal present = principal;
+        if (present != null) {
+            ConnectionPrincipal user = present.with(present.login(), selectedGroup);
+            Machine machine = channels.machine();
+            CommandLookup lookup = context.commands().lookUp(command);
+            CommandSpec spec = lookup.isFound() || machine == null
+                    ? lookup.spec()
+                    : machine.commands().spec(command);
+            home.standingRequests().addStream(() -> user.mayRun(spec, command));
+        }
+    }
+
+    @Override
+    public boolean disconnectIfUserIs(String name) {
+        ConnectionPrincipal user = principal;
+        boolean hasUser = user != null && user.name().equals(Latin1Strings.of(name));
+        if (hasUser) {
+            home.replies().abort();
+        }
+        return hasUser;
+    }
+
+    @Override
+    public void disconnectIfBlocked() {
+        if (isBlocked()) {
+            home.replies().abort();
+        }
+    }
+
+    // ---- the settings
+
+    @Override
+    public boolean select(int database) {
+        ClientChannels current = channelsFor(null);
+        selection.setDatabaseRefused(true);
+        if (database != 0 && current.usesShards()) {
+            throw new CommandException("ERR SELECT is not allowed in cluster mode");
+        }
+        Machine machine = current.machine();
+        boolean exists = database == 0 || (database > 0 && machine != null && database < machine.databases());
+        if (exists) {
+            selection.setDatabaseRefused(false);
+            settings = settings.withDatabase(database);
+            if (selectedGroup.equals(home.caller().group())) {
+                home.reportDatabase(database, "select");
+            }
+        }
+        return exists;
+    }
+
+    /** Notes that a {@code SELECT} has failed, if only for its syntax or for lack of a permission. */
+    void onSelectFailed(Command select) {
+        selection.setDatabaseRefused(select.count() != 1 || !select.is(0, Integer.toString(database())));
+    }
+
+    @Override
+    public int database() {
+        return settings.database();
+    }
+
+    @Override
+    public void noTouch(boolean isOn) {
+        settings = settings.withNoTouch(isOn);
+    }
+
+    @Override
+    public void setCacheable(boolean isCacheable) {
+        if (settings.isCacheable() != isCacheable) {
+            settings = settings.withCacheable(isCacheable);
+        }
+    }
+
+    @Override
+    public boolean track(@Nullable TrackingOptions options) {
+        ClientChannels current = channelsFor(null);
+        Machine machine = current.machine();
+        if (options != null && (machine == null || !machine.reportsKeys())) {
+            current.answer(channel -> channel.error(NO_TRACKING_ERROR), settings());
+            return false;
+        }
+        settings = settings.withTracking(options);
+        current.track(settings());
+        return true;
+    }
+
+    @Override
+    public void reset() {
+        settings = ConnectionSettings.INITIAL;
+        ConnectionPrincipal user = principal;
+        if (user != null) {
+            setPrincipal(user.loggedOut());
+        }
+        admission.onLogout();
+        selection.setGroupRefused(false);
+        selection.setDatabaseRefused(false);
+        channels.reset(settings());
+        isInTransaction = false;
+    }
+
+    // ---- statistics
+
+    @Override
+    public void handled(Command command, long nanos, @Nullable String error) {
+        if (error != null && command.name().equals("select")) {
+            onSelectFailed(command);
+        }
+        home.calls().handledByTransport(resolver.lookUp(command), nanos, error, database());
+    }
+
+    /** Counts an error reply by its code. Thread-safe. */
+    @Override
+    public void sentError(String code) {
+        context.counters().errors.add(code);
+    }
+
+    @Override
+    public String redisVersion() {
+        return home.redisVersion();
+    }
+
+    @Override
+    public SessionDetails details() {
+        return home.details(settings.isNoTouch());
+    }
+
+    @Override
+    public boolean isBusy() {
+        return channels.isBusy();
+    }
+
+    @Override
+    public boolean isBlocked() {
+        return channels.isBlocked();
+    }
+
+    @Override
+    public boolean isBlockedInGroup() {
+        return home.isBlocked() || (!selectedGroup.equals(context.group().name()) && channels.isBlocked());
+    }
+
+    @Override
+    public boolean listens() {
+        return channels.listens();
+    }
+
+    @Override
+    public boolean isSubscribed() {
+        return channels.isSubscribed();
+    }
+
+    /** Returns the highest log index that a reply to this client has reflected. Thread-safe. */
+    public long highestIndexShown() {
+        return channels.highestIndexShown();
+    }
+
+    @Override
+    public long heldBytes() {
+        return home.heldBytes();
+    }
+
+    @Override
+    public long recomputeHeldBytes() {
+        return home.recomputeHeldBytes();
+    }
+
+    // ---- the connection
+
+    @Override
+    public void flush() {
+        context.counters().commands.add(unflushedCommands);
+        unflushedCommands = 0;
+        channels.flush();
+    }
+
+    @Override
+    public void writable() {
+        channels.writable();
+    }
+
+    @Override
+    public void inputEnded() {
+        channels.inputEnded();
+    }
+
+    @Override
+    public void closed() {
+        context.connections().unregister(this);
+        channels.closed();
+        if (audit != null) {
+            audit.closed();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return connection.remote();
+    }
+}

@@ -1,0 +1,2 @@
+/** Reads the feed for clients. */
+package dev.huck.runtime.feed;

@@ -1,0 +1,54 @@
+package dev.huck.runtime.group.placement;
+
+import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.Options;
+import dev.huck.runtime.group.directory.DirectoryCommands;
+import dev.huck.runtime.group.directory.GroupDirectory;
+import dev.huck.runtime.group.directory.NodeAttributes;
+import dev.huck.runtime.logging.EngineLogger;
+import org.slf4j.Logger;
+
+/**
+ * Records this node's {@link NodeAttributes} in the directory. A cluster that uses none of them records nothing. Used on the
+ * thread for groups.
+ */
+public final class NodeRegistration {
+    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
+
+    private final Options options;
+    private final DirectoryClient directory;
+    private final BackgroundStep step;
+    private boolean hasReportedOlderNodes;
+
+    public NodeRegistration(Options options, DirectoryClient directory, Runnable wake) {
+        this.options = options;
+        this.directory = directory;
+        this.step = new BackgroundStep(directory, wake);
+    }
+
+    /** Whether a node has attributes that matter even in a cluster with one group. */
+    public static boolean isNeeded(Options options) {
+        return options.zone().isPresent() || options.leaderPriority() != NodeAttributes.DEFAULT.leaderPriority();
+    }
+
+    public void reconcile(GroupDirectory current, NodeStatus home) {
+        String self = home.id();
+        NodeAttributes wanted = new NodeAttributes(
+                options.zone().orElse(""), options.leaderPriority(), options.learner() && current.isInUse());
+        // The placement waits for each node to say whether it has a zone, and whether it may be promoted.
+        boolean isAwaited =
+                current.hasZones() || current.choosesVoters(home.members().size());
+        boolean isRecorded =
+                wanted.equals(current.attributesOf(self)) && (current.nodes().containsKey(self) || !isAwaited);
+        if (isRecorded || !step.isIdle()) {
+            return;
+        }
+        if (directory.protocol() >= GroupDirectory.EXTENDED_PROTOCOL) {
+            step.start(directory.write(DirectoryCommands.node(self, wanted)));
+        } else if (isNeeded(options) && !hasReportedOlderNodes) {
+            hasReportedOlderNodes = true;
+            LOG.warn(
+                    "--zone and --leader-priority take effect once all nodes run this version, without --protocol-max");
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** The engine's loggers. */
+package dev.huck.runtime.logging;

@@ -1,0 +1,120 @@
+package dev.huck.runtime.machine;
+
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.MemoryAccount;
+import dev.huck.runtime.env.EventThread;
+import dev.huck.runtime.memory.HeapMonitor;
+import dev.huck.runtime.memory.MemoryAccounts;
+import dev.huck.runtime.request.InternalClients;
+import dev.huck.runtime.user.AclUserTable;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/** Measures what one replica holds in the heap, shortly after it has applied entries. State machine thread only, unless stated otherwise. */
+public final class ReplicaMemoryAccount implements MemoryAccounts.Replica {
+    private static final long SAMPLE_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final String group;
+    private final HeapMonitor heap;
+    private final ReplicatedState state;
+    private final EventThread thread;
+    private final InternalClients clients;
+    private volatile Map<String, Long> memoryByKind = Map.of();
+    private AclUserTable measuredUsers = AclUserTable.EMPTY;
+    private volatile long userBytes;
+    private boolean isSampleScheduled;
+    private boolean isTrimming;
+
+    public ReplicaMemoryAccount(
+            String group, HeapMonitor heap, ReplicatedState state, EventThread thread, InternalClients clients) {
+        this.group = group;
+        this.heap = heap;
+        this.state = state;
+        this.thread = thread;
+        this.clients = clients;
+    }
+
+    /** Called when the state may have changed. */
+    public void onChanged() {
+        if (!isSampleScheduled) {
+            isSampleScheduled = true;
+            thread.schedule(SAMPLE_DELAY_NANOS, this::sample);
+        }
+    }
+
+    private void sample() {
+        isSampleScheduled = false;
+        if (state.outOfServiceError() != null) {
+            return;
+        }
+        ReplicatedClientState own = state.clients();
+        Map<String, Long> sizes = new TreeMap<>();
+        sizes.put("exactly-once", own.sessions().bytes());
+        sizes.put("blocked", own.blockedCommands().bytes());
+        sizes.put("events", own.feed().events().bytes());
+        AclUserTable users = own.users().get();
+        if (!users.isSame(measuredUsers)) {
+            measuredUsers = users;
+            userBytes = users.bytes();
+        }
+        sizes.put("users", userBytes);
+        account().ifPresent(account -> account.memoryByKind()
+                .forEach((kind, bytes) -> sizes.merge(kind, bytes, Long::sum)));
+        sizes.values().removeIf(bytes -> bytes == 0);
+        memoryByKind = Collections.unmodifiableMap(sizes);
+        if (sizes.containsKey(MemoryAccount.HISTORY)) {
+            heap.limitHistories();
+        }
+    }
+
+    /** Returns the memory of the users at the last sample. Thread-safe. */
+    long userBytes() {
+        return userBytes;
+    }
+
+    private Optional<MemoryAccount> account() {
+        return state.machine().capability(MemoryAccount.class);
+    }
+
+    @Override
+    public String group() {
+        return group;
+    }
+
+    @Override
+    public Machine machine() {
+        return state.machine();
+    }
+
+    @Override
+    public Map<String, Long> memoryByKind() {
+        return memoryByKind;
+    }
+
+    @Override
+    public void trimHistory(long bytes) {
+        thread.execute(() -> {
+            if (!isTrimming && state.outOfServiceError() == null) {
+                account().flatMap(account -> account.trimHistory(bytes)).ifPresent(this::send);
+            }
+        });
+    }
+
+    /** The next sample repeats a write that has failed. */
+    private void send(Command trim) {
+        isTrimming = true;
+        Client client = clients.openForwarding();
+        var unused = client.ask(trim).thenAccept(answer -> {
+            client.close();
+            thread.schedule(SAMPLE_DELAY_NANOS, () -> {
+                isTrimming = false;
+                onChanged();
+            });
+        });
+    }
+}

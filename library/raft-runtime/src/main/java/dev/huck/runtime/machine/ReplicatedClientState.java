@@ -1,0 +1,177 @@
+package dev.huck.runtime.machine;
+
+import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.internal.SnapshotWithTimers;
+import dev.huck.runtime.blocking.state.BlockedCommand;
+import dev.huck.runtime.blocking.state.BlockedCommandTable;
+import dev.huck.runtime.feed.state.ReplicatedFeed;
+import dev.huck.runtime.group.directory.GroupDirectory;
+import dev.huck.runtime.group.directory.GroupDirectoryCodec;
+import dev.huck.runtime.program.SchemaTable;
+import dev.huck.runtime.pubsub.state.SubscriberCountTable;
+import dev.huck.runtime.session.SessionTable;
+import dev.huck.runtime.session.SessionTableSnapshot;
+import dev.huck.runtime.user.AclUserTable;
+import dev.huck.runtime.user.AppliedAclUserTable;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The replicated state about clients: ACL users, sessions, blocked commands, subscriber counts, groups, schemas and the feed. In a snapshot, it
+ * precedes the application's state.
+ *
+ * @param subscriberCounts the numbers of pub/sub subscribers
+ * @param groups the other groups; empty except in the default group
+ * @param restoreHold whether a restored cluster waits for its release
+ * @param schemas the schemas of the members' programs
+ * @param time how far replicated time is ahead of the clocks, and whether they have confirmed it
+ * @param feed the emitted events and their consumers
+ */
+public record ReplicatedClientState(
+        SessionTable sessions,
+        BlockedCommandTable blockedCommands,
+        AppliedAclUserTable users,
+        SubscriberCountTable subscriberCounts,
+        AppliedGroupDirectory groups,
+        RestoreHold restoreHold,
+        SchemaTable schemas,
+        AppliedTime time,
+        ReplicatedFeed feed) {
+    /** Marks a {@link SnapshotWithTimers}. The section has no content: it only makes older builds refuse the file. */
+    private static final byte TIMERS_FORMAT = 'T';
+
+    /** Creates an empty state. */
+    public ReplicatedClientState() {
+        this(new SessionTable(), new BlockedCommandTable());
+    }
+
+    /** Creates a state without ACL users or subscribers. */
+    public ReplicatedClientState(SessionTable sessions, BlockedCommandTable blockedCommands) {
+        this(
+                sessions,
+                blockedCommands,
+                new AppliedAclUserTable(AclUserTable.EMPTY),
+                new SubscriberCountTable(),
+                new AppliedGroupDirectory(GroupDirectory.EMPTY),
+                new RestoreHold(false),
+                new SchemaTable(),
+                new AppliedTime(AppliedTime.Captured.INITIAL),
+                new ReplicatedFeed());
+    }
+
+    /** An immutable copy of the replicated client state, for a snapshot. */
+    public record ClientStateSnapshot(
+            SessionTableSnapshot sessions,
+            List<BlockedCommand> blockedCommands,
+            AclUserTable users,
+            Map<Long, SubscriberCountTable.MemberCounts> subscriberCounts,
+            GroupDirectory groups,
+            boolean isHeld,
+            SchemaTable schemas,
+            AppliedTime.Captured time,
+            Snapshot feed) {
+        /** Writes the groups, the hold, the time, the feed, the schemas, the subscriber counts, the users, the blocked commands and the sessions, in this order. */
+        public void writeTo(DataOutput out) throws IOException {
+            writeTo(out, false);
+        }
+
+        /** Like {@link #writeTo(DataOutput)}, and says whether a {@link SnapshotWithTimers} follows. */
+        public void writeTo(DataOutput out, boolean hasTimers) throws IOException {
+            GroupDirectoryCodec.write(groups, out);
+            RestoreHold.write(isHeld, out);
+            time.writeTo(out);
+            feed.writeTo(out);
+            if (hasTimers) {
+                out.writeByte(TIMERS_FORMAT);
+            }
+            schemas.writeTo(out);
+            SubscriberCountTable.write(subscriberCounts, out);
+            users.writeTo(out);
+            BlockedCommandTable.write(blockedCommands, out);
+            sessions.writeTo(out);
+        }
+    }
+
+    public ClientStateSnapshot capture() {
+        return new ClientStateSnapshot(
+                sessions.capture(),
+                blockedCommands.capture(),
+                users.get(),
+                subscriberCounts.capture(),
+                groups.get(),
+                restoreHold.isHeld(),
+                schemas.capture(),
+                time.capture(),
+                feed.capture());
+    }
+
+    /**
+     * Reads the state that {@link ClientStateSnapshot#writeTo} has written.
+     *
+     * @param in the input, which is left positioned after the client state
+     * @throws IOException if the data is invalid, or was written by a newer version
+     */
+    public static ReplicatedClientState read(DataInput in) throws IOException {
+        byte format = in.readByte();
+        GroupDirectory groups = GroupDirectory.EMPTY;
+        if (GroupDirectoryCodec.isTag(format)) {
+            groups = GroupDirectoryCodec.read(format, in);
+            format = in.readByte();
+        }
+        boolean isHeld = format == RestoreHold.FORMAT;
+        if (isHeld) {
+            format = in.readByte();
+        }
+        long timeLead = 0;
+        if (format == AppliedTime.LEAD_FORMAT) {
+            timeLead = in.readLong();
+            format = in.readByte();
+        }
+        long unconfirmedAt = 0;
+        if (format == AppliedTime.UNCONFIRMED_FORMAT) {
+            unconfirmedAt = in.readLong();
+            format = in.readByte();
+        }
+        ReplicatedFeed feed = new ReplicatedFeed();
+        if (format == ReplicatedFeed.FORMAT) {
+            feed = ReplicatedFeed.read(in);
+            format = in.readByte();
+        }
+        if (format == TIMERS_FORMAT) {
+            format = in.readByte();
+        }
+        SchemaTable schemas = new SchemaTable();
+        if (format == SchemaTable.FORMAT) {
+            schemas = SchemaTable.read(in);
+            format = in.readByte();
+        }
+        SubscriberCountTable subscriberCounts = new SubscriberCountTable();
+        if (format == SubscriberCountTable.FORMAT) {
+            subscriberCounts = SubscriberCountTable.read(in);
+            format = in.readByte();
+        }
+        AclUserTable users = AclUserTable.EMPTY;
+        if (format == AclUserTable.FORMAT) {
+            users = AclUserTable.read(in);
+            format = in.readByte();
+        }
+        BlockedCommandTable blockedCommands = new BlockedCommandTable();
+        if (format == BlockedCommandTable.FORMAT) {
+            blockedCommands = BlockedCommandTable.read(in);
+            format = in.readByte();
+        }
+        return new ReplicatedClientState(
+                SessionTable.read(format, in),
+                blockedCommands,
+                new AppliedAclUserTable(users),
+                subscriberCounts,
+                new AppliedGroupDirectory(groups),
+                new RestoreHold(isHeld),
+                schemas,
+                new AppliedTime(new AppliedTime.Captured(timeLead, unconfirmedAt)),
+                feed);
+    }
+}

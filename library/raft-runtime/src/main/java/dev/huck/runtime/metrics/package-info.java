@@ -1,0 +1,2 @@
+/** The counters and histograms of a node. */
+package dev.huck.runtime.metrics;

@@ -1,0 +1,115 @@
+package dev.huck.runtime.queue;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Consistency;
+import dev.huck.raft.api.Query;
+import dev.huck.raft.api.ReadContext;
+import dev.huck.raft.api.ReadHandler;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.Responder;
+import dev.huck.runtime.machine.RecordingApplier;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** An operation that needs a sufficiently recent state. */
+public final class QueuedRead extends QueuedClientCommand {
+    /** The maximum staleness that the read accepts, in nanoseconds; negative for no limit. */
+    public final long maxStale;
+    /** The epoch of the state machine instance that routed the read. */
+    public final int epoch;
+    /** Whether the read depends on its caller's identity, which no other node knows. */
+    public boolean dependsOnCaller;
+    /** Whether the client has turned on {@code CLIENT NO-TOUCH}. */
+    public boolean isNoTouch;
+    /** Whether the state was too old for this read, and the time since which the read counts as waiting. */
+    public boolean isLagging;
+
+    public long laggingSince;
+    /** Whether a tick has been written to the log for this read. */
+    public boolean hasTicked;
+
+    /** Whether another thread may answer the read, if the state machine says that the read is short. */
+    public boolean mayBeShort;
+
+    /** Whether the state machine has been told that this read is about to run. */
+    public boolean isPrefetched;
+
+    private final Consistency consistency;
+    private final long minIndex;
+    private long leaseTerm;
+    // From the routing pass: either a query and its responder, or a handler that does both and its argument.
+    private @Nullable Query<Object> query;
+    private @Nullable Responder<Object> responder;
+    private @Nullable ReadHandler reader;
+    private @Nullable Command argument;
+
+    public QueuedRead(
+            ReplyQueue replies, Command command, Consistency consistency, long maxStale, long minIndex, int epoch) {
+        // A low-consistency read needs no confirmation from the leader.
+        super(replies, command, consistency == Consistency.LOW ? OperationState.READY : OperationState.WAITING);
+        this.consistency = consistency;
+        this.maxStale = maxStale;
+        this.minIndex = minIndex;
+        this.epoch = epoch;
+    }
+
+    @Override
+    public Consistency consistency() {
+        return consistency;
+    }
+
+    @Override
+    public long minIndex() {
+        return minIndex;
+    }
+
+    /** Returns the term of the leader lease that admitted the read; 0 if no lease did. */
+    public long leaseTerm() {
+        return leaseTerm;
+    }
+
+    /** Takes the functions of a routing pass, which are bound to the state machine instance that routed the read. */
+    public void route(RecordingApplier routed) {
+        responder = routed.responder();
+        query = routed.query();
+        reader = routed.reader();
+        argument = routed.command();
+    }
+
+    /** Returns the command that the read's handler gets; null if the read has a query. */
+    public @Nullable Command argument() {
+        return argument;
+    }
+
+    public void run(ReadContext context, Reply reply) throws IOException {
+        if (query != null && responder != null) {
+            responder.respond(reply, query.apply(context));
+        } else if (reader != null && argument != null) {
+            reader.run(context, argument, reply);
+        }
+    }
+
+    /** Lets the read run once the given index is applied. */
+    public void confirm(long readIndex, long term) {
+        moveTo(OperationState.READY);
+        index = readIndex;
+        leaseTerm = term;
+    }
+
+    /** Makes the read wait for another {@linkplain #confirm confirmation}. */
+    public void awaitConfirmation() {
+        moveTo(OperationState.WAITING);
+    }
+
+    @Override
+    void markAnswered() {
+        super.markAnswered();
+        responder = null;
+        query = null;
+        reader = null;
+        argument = null;
+        if (!isForwarded()) {
+            replies.reads.isolatedReads++; // A forwarded read was counted when it was sent.
+        }
+    }
+}

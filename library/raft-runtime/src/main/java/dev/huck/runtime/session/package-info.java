@@ -1,0 +1,2 @@
+/** The replicated client sessions, which make a retried command take effect exactly once (dissertation §6.3). */
+package dev.huck.runtime.session;

@@ -1,0 +1,2 @@
+/** The files of snapshots and full backups. */
+package dev.huck.runtime.snapshot.file;

@@ -1,0 +1,214 @@
+package dev.huck.runtime.storage;
+
+import dev.huck.raft.api.ArchiveCoverage;
+import dev.huck.raft.api.DirectoryChange;
+import dev.huck.raft.api.DirectoryCheck;
+import dev.huck.raft.api.DirectoryDamage;
+import dev.huck.raft.api.DirectoryInfo;
+import dev.huck.raft.api.Groups;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.LoggedEntry;
+import dev.huck.raft.api.NodeDirectory;
+import dev.huck.runtime.env.ReplicaIdentity;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A node's directory or a folder of backups with several groups. Checks and repairs cover all of them. */
+public final class GroupedDirectory implements NodeDirectory {
+    private final NodeDirectory home;
+    private final SortedMap<String, Supplier<NodeDirectory>> groups;
+    private final Supplier<List<DirectoryDamage>> missing;
+    private final Supplier<Optional<ArchiveCoverage>> coverage;
+    private final List<String> notes;
+    private final Map<String, NodeDirectory> opened = new TreeMap<>();
+
+    /**
+     * @param home the default group
+     * @param groups opens each other group, by its label
+     * @param missing finds the groups that should have data here, but have none
+     */
+    public GroupedDirectory(
+            NodeDirectory home,
+            SortedMap<String, Supplier<NodeDirectory>> groups,
+            Supplier<List<DirectoryDamage>> missing) {
+        this(home, groups, missing, Optional::empty, List.of());
+    }
+
+    /** @param coverage finds the result of {@link #coverage} */
+    public GroupedDirectory(
+            NodeDirectory home,
+            SortedMap<String, Supplier<NodeDirectory>> groups,
+            Supplier<List<DirectoryDamage>> missing,
+            Supplier<Optional<ArchiveCoverage>> coverage,
+            List<String> notes) {
+        this.coverage = coverage;
+        this.notes = notes;
+        this.home = home;
+        this.groups = groups;
+        this.missing = missing;
+    }
+
+    @Override
+    public List<String> notes() {
+        return notes;
+    }
+
+    @Override
+    public NodeDirectory newest() {
+        SortedMap<String, Supplier<NodeDirectory>> views = new TreeMap<>();
+        groups.keySet().forEach(label -> views.put(label, () -> group(label).newest()));
+        return new GroupedDirectory(home.newest(), views, missing, coverage, notes);
+    }
+
+    @Override
+    public List<String> groups() {
+        return List.copyOf(groups.keySet());
+    }
+
+    @Override
+    public NodeDirectory group(String name) {
+        if (name.equals(Groups.DEFAULT)) {
+            return home;
+        }
+        List<String> matches = groups.keySet().stream()
+                .filter(label -> label.equals(name) || label.startsWith(name + ".") || label.startsWith(name + "/"))
+                .toList();
+        if (matches.size() > 1) {
+            throw new HuckException.StartFailed(
+                    "ERR the group '" + name + "' has several folders here: name one of " + String.join(", ", matches),
+                    null);
+        }
+        if (matches.isEmpty()) {
+            throw new HuckException.StartFailed(
+                    "ERR there is no group '" + name + "' here, only "
+                            + Stream.concat(Stream.of(Groups.DEFAULT), groups.keySet().stream())
+                                    .collect(Collectors.joining(", ")),
+                    null);
+        }
+        return opened.computeIfAbsent(matches.get(0), label -> Objects.requireNonNull(groups.get(label))
+                .get());
+    }
+
+    @Override
+    public DirectoryInfo info() {
+        DirectoryInfo own = home.info();
+        return new DirectoryInfo(
+                own.directory(),
+                own.identity(),
+                own.log(),
+                own.snapshots(),
+                own.configuration(),
+                own.members(),
+                Stream.concat(own.damages().stream(), missing.get().stream()).toList());
+    }
+
+    @Override
+    public Optional<ArchiveCoverage> coverage() {
+        return coverage.get();
+    }
+
+    /** Returns the extent of the default group's log, and the number of damaged parts in all groups. */
+    @Override
+    public DirectoryCheck verify(Consumer<DirectoryDamage> found) {
+        DirectoryCheck check = home.verify(found);
+        long corrupt = check.corrupt();
+        for (String label : groups.keySet()) {
+            corrupt += group(label)
+                    .verify(damage -> found.accept(new DirectoryDamage(
+                            "group " + label + ": " + damage.file(), damage.index(), damage.through(), damage.what())))
+                    .corrupt();
+        }
+        List<DirectoryDamage> absent = missing.get();
+        absent.forEach(found);
+        return new DirectoryCheck(check.entries(), check.first(), check.last(), check.term(), corrupt + absent.size());
+    }
+
+    @Override
+    public void read(long from, long to, Consumer<LoggedEntry> sink) {
+        home.read(from, to, sink);
+    }
+
+    @Override
+    public DirectoryChange repair() {
+        return planEverywhere(NodeDirectory::repair);
+    }
+
+    @Override
+    public DirectoryChange convert(String backend) {
+        return planEverywhere(directory -> directory.convert(backend));
+    }
+
+    /** The default group is changed last, because its lock keeps the node from starting meanwhile. */
+    private DirectoryChange planEverywhere(Function<NodeDirectory, DirectoryChange> plan) {
+        DirectoryChange last = plan.apply(home);
+        Map<String, DirectoryChange> changes = new LinkedHashMap<>();
+        for (String label : groups.keySet()) {
+            try {
+                changes.put(label, plan.apply(group(label)));
+            } catch (HuckException.StorageFailed | HuckException.StartFailed e) {
+                throw new HuckException.StorageFailed(
+                        "ERR nothing was changed, because of the group " + label
+                                + ". If the group's other replicas have"
+                                + " a leader, move the folder " + ReplicaIdentity.PARENT_FOLDER + "/" + label
+                                + " away; the leader then replaces the replica. Cause: "
+                                + String.valueOf(e.getMessage()).replaceFirst("^ERR ", ""),
+                        e);
+            }
+        }
+        changes.put(Groups.DEFAULT, last);
+        changes.values().removeIf(change -> change.steps().isEmpty());
+        return new CombinedChange(changes);
+    }
+
+    /** The changes of several groups, by label. */
+    private record CombinedChange(Map<String, DirectoryChange> changes) implements DirectoryChange {
+        @Override
+        public List<String> steps() {
+            return ofAll(DirectoryChange::steps);
+        }
+
+        @Override
+        public List<String> losses() {
+            return ofAll(DirectoryChange::losses);
+        }
+
+        @Override
+        public List<String> carryOut() {
+            return ofAll(DirectoryChange::carryOut);
+        }
+
+        private List<String> ofAll(Function<DirectoryChange, List<String>> lines) {
+            List<String> all = new ArrayList<>();
+            changes.forEach(
+                    (label, change) -> lines.apply(change).forEach(line -> all.add("Group " + label + ": " + line)));
+            return all;
+        }
+    }
+
+    @Override
+    public DirectoryChange forceConfiguration() {
+        return home.forceConfiguration();
+    }
+
+    @Override
+    public DirectoryChange forceConfigurationBefore(long index, int ordinal) {
+        return home.forceConfigurationBefore(index, ordinal);
+    }
+
+    @Override
+    public void close() {
+        opened.values().forEach(NodeDirectory::close);
+        home.close();
+    }
+}

@@ -1,2 +1,0 @@
-/** The command-line tools {@code huck-sim} and {@code huck-search}. */
-package dev.huck.raft.testkit.cli;

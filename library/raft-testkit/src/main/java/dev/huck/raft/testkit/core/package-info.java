@@ -1,5 +1,0 @@
-/**
- * Drives consensus cores step by step, without threads or I/O: the caller chooses when every write, message and tick
- * happens.
- */
-package dev.huck.raft.testkit.core;

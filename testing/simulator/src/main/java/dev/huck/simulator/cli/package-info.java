@@ -1,0 +1,2 @@
+/** The command-line tools {@code huck-sim} and {@code huck-search}. */
+package dev.huck.simulator.cli;
