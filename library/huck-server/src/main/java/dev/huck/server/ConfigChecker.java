@@ -1,12 +1,12 @@
 package dev.huck.server;
 
+import dev.huck.raft.api.spi.BackupStore;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.api.internal.KeyStoreFile;
 import dev.huck.raft.api.internal.PathNames;
 import dev.huck.raft.api.internal.Pem;
-import dev.huck.raft.api.internal.StorePath;
 import dev.huck.raft.api.internal.TlsFiles;
 import dev.huck.raft.api.internal.TransportCheck;
 import dev.huck.raft.api.spi.Providers;
@@ -89,7 +89,7 @@ final class ConfigChecker {
 
     private void checkBackup() {
         if (options.restore().isPresent()
-                && !(options.restore().get() instanceof StorePath)
+                && BackupStore.locate(options.restore().get()).isEmpty()
                 && !Files.isReadable(options.restore().get())) {
             throw invalid(Setting.RESTORE, "the file doesn't exist or can't be read");
         }

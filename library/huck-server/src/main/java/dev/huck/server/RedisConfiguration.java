@@ -1,5 +1,6 @@
 package dev.huck.server;
 
+import dev.huck.raft.api.internal.LocalPaths;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
@@ -252,7 +253,7 @@ final class RedisConfiguration {
         String path = dir == null || line.value().startsWith("/") ? line.value() : dir.value() + "/" + line.value();
         // After the directory, a URL or a ~ would look like an ordinary name.
         String refusal = PathNames.refusal(line.value());
-        if (refusal != null && !PathNames.hasData(path)) {
+        if (refusal != null && !LocalPaths.hasData(path)) {
             throw line.invalid(refusal);
         }
         return path;

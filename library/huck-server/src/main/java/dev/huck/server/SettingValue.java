@@ -2,7 +2,6 @@ package dev.huck.server;
 
 import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.api.internal.PathNames;
-import dev.huck.raft.api.internal.StorePath;
 import dev.huck.raft.api.internal.Texts;
 import dev.huck.raft.api.spi.BackupStore;
 import java.nio.file.InvalidPathException;
@@ -48,11 +47,11 @@ record SettingValue(String name, String value, SettingSource source, boolean sec
 
     /** Like {@link #asPath}, but also accepts the URL of a backup store. */
     Path asBackupPath() {
-        if (!StorePath.isUrl(value)) {
-            return asPath();
-        }
         try {
-            return BackupStore.path(value);
+            Path path = BackupStore.path(value);
+            return BackupStore.locate(path).isPresent() ? path : asPath();
+        } catch (InvalidPathException e) {
+            return asPath();
         } catch (IllegalArgumentException e) {
             throw invalid(String.valueOf(e.getMessage()));
         }

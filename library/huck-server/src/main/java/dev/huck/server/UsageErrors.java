@@ -1,6 +1,6 @@
 package dev.huck.server;
 
-import dev.huck.raft.api.internal.PathNames;
+import dev.huck.raft.api.internal.LocalPaths;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,7 +25,7 @@ final class UsageErrors {
     /** Refuses a path that ends with a comment. If that path has data, it is used with a warning instead. */
     void addCommentInPath(SettingValue path, String advice) {
         UsageException error = path.invalid("the comment would be a part of the path: " + advice);
-        if (PathNames.hasData(path.value())) {
+        if (LocalPaths.hasData(path.value())) {
             warnings.add(error.getMessage() + ". This path is used, because it has data");
         } else {
             add(error);

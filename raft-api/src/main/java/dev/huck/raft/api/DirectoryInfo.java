@@ -1,6 +1,5 @@
 package dev.huck.raft.api;
 
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -8,7 +7,8 @@ import java.util.Optional;
 /**
  * The contents of a {@link NodeDirectory}.
  *
- * @param directory the directory's path
+ * @param location the directory's path, or the path or URL of a backup
+ * @param isBackup whether this is a backup file or an archive, instead of a node's directory
  * @param identity the node's identity; empty if it can't be read
  * @param log the log; empty if there is none or it can't be opened
  * @param snapshots the intact snapshots, newest first
@@ -17,7 +17,8 @@ import java.util.Optional;
  * @param damages the damage found
  */
 public record DirectoryInfo(
-        Path directory,
+        String location,
+        boolean isBackup,
         Optional<Identity> identity,
         Optional<Log> log,
         List<SnapshotFile> snapshots,

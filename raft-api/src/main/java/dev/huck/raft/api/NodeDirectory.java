@@ -1,7 +1,6 @@
 package dev.huck.raft.api;
 
 import dev.huck.raft.api.internal.PathNames;
-import dev.huck.raft.api.internal.StorePath;
 import dev.huck.raft.api.spi.Providers;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,7 +26,7 @@ public interface NodeDirectory extends AutoCloseable {
      * @throws HuckException.StartFailed if it is not a node's directory, can't be read, or is in use by a running node
      */
     static NodeDirectory open(Path directory) {
-        String refusal = directory instanceof StorePath ? null : PathNames.refusal(directory.toString());
+        String refusal = PathNames.refusalForBackup(directory);
         if (refusal != null) {
             throw new HuckException.StartFailed("ERR " + refusal, null);
         }

@@ -103,9 +103,9 @@ class DamagedBackupFolderTest {
         RestorePlan plan;
         try {
             plan = cluster.plan(point);
-            new ArchiveReplay(ArchiveFolder.list(cluster.home()), plan.endOf(Groups.DEFAULT)).verify();
+            new ArchiveReplay(ArchiveFolder.list(BackupPath.of(cluster.home())), plan.endOf(Groups.DEFAULT)).verify();
             GroupBackupFinder finder =
-                    new GroupBackupFinder(cluster.home(), plan.directory(), point, group -> plan.endOf(group.name()));
+                    new GroupBackupFinder(BackupPath.of(cluster.home()), plan.directory(), point, group -> plan.endOf(group.name()));
             for (GroupRecord group : cluster.directory.groups().values()) {
                 assertTrue(finder.find(group, any -> {}) != null, damage);
             }
@@ -130,18 +130,18 @@ class DamagedBackupFolderTest {
     @Test
     void manualBackupNamesEveryLoss() throws IOException {
         cluster = new ShardedArchiveFixture(root.resolve("scheduled"));
-        BackupSet set = new BackupSet(Files.createDirectory(root.resolve("manual")));
+        BackupSet set = new BackupSet(BackupPath.of(Files.createDirectory(root.resolve("manual"))));
         for (String group : cluster.logs.keySet()) {
-            Files.copy(cluster.backUp(group), set.fileOf(group));
+            Files.copy(cluster.backUp(group), set.fileOf(group).local());
         }
-        assertEquals(List.of(), verify(set.path()));
-        assertEquals(SHARDS.size(), verify(set.fileOf(Groups.DEFAULT)).size());
-        damageEachFile(set.path(), damage -> {
-            assertFalse(verify(set.path()).isEmpty(), damage);
+        assertEquals(List.of(), verify(set.path().local()));
+        assertEquals(SHARDS.size(), verify(set.fileOf(Groups.DEFAULT).local()).size());
+        damageEachFile(set.path().local(), damage -> {
+            assertFalse(verify(set.path().local()).isEmpty(), damage);
             assertThrows(
                     IOException.class,
                     () -> {
-                        try (Disk.File home = ReadOnlyDisk.openFile(set.fileOf(Groups.DEFAULT))) {
+                        try (Disk.File home = ReadOnlyDisk.openFile(set.fileOf(Groups.DEFAULT).local())) {
                             BackupFile.check(home, Groups.DEFAULT);
                         }
                         for (String shard : SHARDS) {
@@ -155,21 +155,21 @@ class DamagedBackupFolderTest {
     @Test
     void manifestNamesAnotherGroupsFileButAcceptsAnyBackupOfTheRightGroup() throws IOException {
         cluster = new ShardedArchiveFixture(root.resolve("scheduled"));
-        BackupSet set = new BackupSet(Files.createDirectory(root.resolve("manual")));
+        BackupSet set = new BackupSet(BackupPath.of(Files.createDirectory(root.resolve("manual"))));
         long millis = 0;
         for (String group : cluster.logs.keySet()) {
             cluster.write(group, ++millis, Command.of("set"));
-            Files.copy(cluster.backUp(group), set.fileOf(group));
+            Files.copy(cluster.backUp(group), set.fileOf(group).local());
         }
         set.writeManifest(SHARDS, List.of());
-        assertEquals(List.of(), verify(set.path()));
+        assertEquals(List.of(), verify(set.path().local()));
 
-        Files.copy(set.fileOf("shard-1"), set.fileOf("shard-0"), StandardCopyOption.REPLACE_EXISTING);
-        assertTrue(verify(set.path()).toString().contains("shard-0.backup is the backup of the group 'shard-1'"));
+        Files.copy(set.fileOf("shard-1").local(), set.fileOf("shard-0").local(), StandardCopyOption.REPLACE_EXISTING);
+        assertTrue(verify(set.path().local()).toString().contains("shard-0.backup is the backup of the group 'shard-1'"));
         assertThrows(IOException.class, () -> GroupBackupFinder.find(set.path(), "shard-0", null, 0));
 
         cluster.write("shard-0", 100, Command.of("set"));
-        Files.copy(cluster.backUp("shard-0"), set.fileOf("shard-0"), StandardCopyOption.REPLACE_EXISTING);
-        assertEquals(List.of(), verify(set.path()));
+        Files.copy(cluster.backUp("shard-0"), set.fileOf("shard-0").local(), StandardCopyOption.REPLACE_EXISTING);
+        assertEquals(List.of(), verify(set.path().local()));
     }
 }

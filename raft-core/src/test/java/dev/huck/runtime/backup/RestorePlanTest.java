@@ -109,7 +109,7 @@ class RestorePlanTest {
                     "every write that was acknowledged before " + at(60_000).time());
             assertEquals(
                     plan.endOf("shard-1"),
-                    GroupBackupFinder.find(root, "shard-1", at(time), 0)
+                    GroupBackupFinder.find(BackupPath.of(root), "shard-1", at(time), 0)
                             .source()
                             .before());
         }
@@ -125,7 +125,7 @@ class RestorePlanTest {
         assertContains(plan.summary(), "in doubt for [shard-1]");
         assertEquals(
                 at(62_000).time(),
-                new ArchiveReplay(ArchiveFolder.open(cluster.folderOf("shard-1")), null)
+                new ArchiveReplay(ArchiveFolder.open(BackupPath.of(cluster.folderOf("shard-1"))), null)
                         .findEnd()
                         .time());
     }
@@ -141,10 +141,10 @@ class RestorePlanTest {
     void confirmationOfANodeWhoseClockIsAheadIsNotBelieved() throws IOException {
         cluster.write("shard-0", 500, SET);
         cluster.confirm(1_000);
-        long shard = ArchiveFolder.list(cluster.folderOf("shard-0")).cluster();
+        long shard = ArchiveFolder.list(BackupPath.of(cluster.folderOf("shard-0"))).cluster();
         for (long writer : new long[] {1, 2}) {
             ProgressFile file = new ProgressFile(
-                    cluster.home(), ArchiveFolder.list(cluster.home()).cluster(), writer);
+                    BackupPath.of(cluster.home()), ArchiveFolder.list(BackupPath.of(cluster.home())).cluster(), writer);
             long time = ArchiveReplay.nanos(at(writer == 1 ? 900 : 86_400_000));
             file.put(new ArchiveProgress(shard, 1, 2, new ArchiveProgress.Confirmation(2, time)));
             file.write();
@@ -249,7 +249,7 @@ class RestorePlanTest {
     void archivesThatGrowWhileTheyAreReadEndWhereAllWereComplete() throws IOException {
         cluster.write("shard-1", 500, SET);
         cluster.confirm(1_000);
-        ArchiveFolder listed = ArchiveFolder.open(cluster.home());
+        ArchiveFolder listed = ArchiveFolder.open(BackupPath.of(cluster.home()));
         cluster.write("shard-0", 60_000, SET);
         cluster.confirm(61_000);
         assertEquals(List.of("", "set", ""), restoredNames(RestorePlan.forCluster(listed, null)));
@@ -308,7 +308,7 @@ class RestorePlanTest {
         assertEquals(List.of("", "set", ""), restoredNames(cluster.plan(at(1_000))));
         assertEquals(
                 new RestorePoint.Position(3, 0),
-                GroupBackupFinder.find(root, "shard-1", null, 0).source().before());
+                GroupBackupFinder.find(BackupPath.of(root), "shard-1", null, 0).source().before());
 
         Files.createFile(cluster.home().resolve("shard-1.partial"));
         RestorePlan accepted = cluster.planOfCluster(null);
@@ -322,12 +322,12 @@ class RestorePlanTest {
         cluster.archive();
         cluster.write("shard-2", 600, SET);
         cluster.confirm(700);
-        ArchiveFolder.list(cluster.folderOf("shard-2")).segments().get(1).delete();
+        ArchiveFolder.list(BackupPath.of(cluster.folderOf("shard-2"))).segments().get(1).delete();
 
         String refusal = refusal(cluster.plan(null), "shard-2");
         assertContains(refusal, "entries 3 to 3 were archived, but are missing");
         assertContains(verify(root), "group shard-2.14: archive: missing");
-        assertThrows(IOException.class, () -> GroupBackupFinder.find(root, "shard-2", null, 0));
+        assertThrows(IOException.class, () -> GroupBackupFinder.find(BackupPath.of(root), "shard-2", null, 0));
         RestorePoint remedy = RestorePoint.parse(refusal.replaceAll(".*--restore-before (\\S+),.*", "$1"));
         assertEquals(List.of("", "", "set"), restoredNames(cluster.plan((RestorePoint.Time) remedy)));
     }
@@ -365,7 +365,7 @@ class RestorePlanTest {
         FormerArchives former = new FormerArchives(Duration.ofHours(6), Duration.ofDays(7), () -> now[0]);
         for (int round = 0; round < 2; round++) {
             former.deleteExpired(
-                    History.current(root, ArchiveFolder.list(cluster.home()).cluster()), cluster.directory);
+                    History.current(BackupPath.of(root), ArchiveFolder.list(BackupPath.of(cluster.home())).cluster()), cluster.directory);
             now[0] += Duration.ofDays(30).toNanos();
         }
         assertTrue(Files.exists(backup));
@@ -388,19 +388,19 @@ class RestorePlanTest {
                     root, cluster.folderOf(shard), cluster.folderOf(shard).resolve(".."))) {
                 assertEquals(
                         beforeFlush,
-                        GroupBackupFinder.find(from, shard, last, 0).source().before());
+                        GroupBackupFinder.find(BackupPath.of(from), shard, last, 0).source().before());
             }
         }
 
         Files.write(
-                ArchiveFolder.list(cluster.folderOf("shard-1")).backups().get(0).file(), new byte[3]);
+                ArchiveFolder.list(BackupPath.of(cluster.folderOf("shard-1"))).backups().get(0).file().local(), new byte[3]);
         assertEquals(
                 beforeFlush,
-                GroupBackupFinder.find(root, "shard-0", last, 0).source().before());
+                GroupBackupFinder.find(BackupPath.of(root), "shard-0", last, 0).source().before());
         FileSystemDisk.deleteAll(cluster.folderOf("shard-1"));
         assertEquals(
                 beforeFlush,
-                GroupBackupFinder.find(root, "shard-0", last, 0).source().before());
+                GroupBackupFinder.find(BackupPath.of(root), "shard-0", last, 0).source().before());
     }
 
     @Test
@@ -409,7 +409,7 @@ class RestorePlanTest {
         cluster.confirm(1_000);
 
         assertContains(
-                assertThrows(IOException.class, () -> GroupBackupFinder.find(root, "shard-0", at(-1), 0)),
+                assertThrows(IOException.class, () -> GroupBackupFinder.find(BackupPath.of(root), "shard-0", at(-1), 0)),
                 "to entry 2 at " + at(500).time() + "; omit BEFORE");
     }
 }

@@ -58,7 +58,7 @@ final class ShardedArchiveFixture {
 
     ShardedArchiveFixture(Path root) throws IOException {
         this.root = root;
-        this.progress = new ProgressFile(home(), CLUSTER, WRITER);
+        this.progress = new ProgressFile(BackupPath.of(home()), CLUSTER, WRITER);
         SortedMap<String, GroupRecord> groups = new TreeMap<>();
         for (String shard : SHARDS) {
             long id = 10L + 2L * groups.size();
@@ -83,7 +83,7 @@ final class ShardedArchiveFixture {
             backUp(group);
         }
         for (GroupRecord group : groups.values()) {
-            GroupArchive.of(home(), group).addReplica(group.id() + 1);
+            GroupArchive.of(BackupPath.of(home()), group).addReplica(group.id() + 1);
         }
     }
 
@@ -96,7 +96,7 @@ final class ShardedArchiveFixture {
     }
 
     Path home() {
-        return ArchiveFolder.of(root, CLUSTER);
+        return ArchiveFolder.of(BackupPath.of(root), CLUSTER).local();
     }
 
     private long clusterOf(String group) {
@@ -106,11 +106,11 @@ final class ShardedArchiveFixture {
 
     private Path rootOf(String group) {
         GroupRecord record = directory.group(group);
-        return record == null ? root : GroupArchive.of(home(), record).root();
+        return record == null ? root : GroupArchive.of(BackupPath.of(home()), record).root().local();
     }
 
     Path folderOf(String group) {
-        return ArchiveFolder.of(rootOf(group), clusterOf(group));
+        return ArchiveFolder.of(BackupPath.of(rootOf(group)), clusterOf(group)).local();
     }
 
     List<Write> log(String group) {
@@ -142,7 +142,7 @@ final class ShardedArchiveFixture {
                     .name());
             return Files.copy(
                     file,
-                    ArchiveFolder.backupFile(folderOf(group), clusterOf(group), index),
+                    ArchiveFolder.backupFile(BackupPath.of(folderOf(group)), clusterOf(group), index).local(),
                     StandardCopyOption.REPLACE_EXISTING);
         } finally {
             FileSystemDisk.deleteAll(scratch);
@@ -161,7 +161,7 @@ final class ShardedArchiveFixture {
                     .toList();
             if (!entries.isEmpty()) {
                 ArchiveFolder.segment(
-                                folderOf(group),
+                                BackupPath.of(folderOf(group)),
                                 clusterOf(group),
                                 entries.get(0).index(),
                                 WRITER)
@@ -189,14 +189,14 @@ final class ShardedArchiveFixture {
 
     RestorePlan plan(RestorePoint.@Nullable Time point) throws IOException {
         RestorePlan plan =
-                new RestorePlan(ArchiveFolder.find(root).orElseThrow(() -> new IOException("no archive")), point);
+                new RestorePlan(ArchiveFolder.find(BackupPath.of(root)).orElseThrow(() -> new IOException("no archive")), point);
         plan.settle();
         return plan;
     }
 
     /** Returns the plan that {@code --restore} follows, which ends all shards at one moment. */
     RestorePlan planOfCluster(RestorePoint.@Nullable Time point) throws IOException {
-        return RestorePlan.forCluster(ArchiveFolder.open(home()), point);
+        return RestorePlan.forCluster(ArchiveFolder.open(BackupPath.of(home())), point);
     }
 
     /** Returns the commands that a restore gives a group. */

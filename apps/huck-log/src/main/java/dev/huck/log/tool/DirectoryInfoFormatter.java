@@ -4,7 +4,6 @@ import dev.huck.raft.api.ArchiveCoverage;
 import dev.huck.raft.api.ConfigurationInfo;
 import dev.huck.raft.api.DirectoryInfo;
 import dev.huck.raft.api.MemberInfo;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -22,14 +21,12 @@ final class DirectoryInfoFormatter {
     static List<String> lines(
             DirectoryInfo info, Map<String, DirectoryInfo> groups, Optional<ArchiveCoverage> coverage) {
         DirectoryInfoFormatter text = new DirectoryInfoFormatter();
-        boolean isArchive =
-                info.log().filter(log -> log.backend().equals("archive")).isPresent();
-        if (Files.isRegularFile(info.directory()) || isArchive) {
-            text.line("backup", info.directory().toString());
+        if (info.isBackup()) {
+            text.line("backup", info.location());
             info.log().ifPresent(text::log);
             coverage.ifPresent(found -> text.line("complete", TerminalFormatter.of(found)));
         } else {
-            text.line("directory", info.directory().toString());
+            text.line("directory", info.location());
             info.identity()
                     .ifPresentOrElse(identity -> text.identity(identity, info.members()), () -> text.line("node", "?"));
             info.log().ifPresentOrElse(text::log, () -> text.line("log", "none"));
@@ -41,7 +38,7 @@ final class DirectoryInfoFormatter {
                             + TerminalFormatter.of(snapshot.time()) + ", " + size(snapshot.bytes()) + ", "
                             + snapshot.name());
         }
-        if (!isArchive) {
+        if (info.log().filter(log -> log.backend().equals("archive")).isEmpty()) {
             text.configuration(info.configuration(), info.members());
         }
         info.damages().forEach(damage -> text.line("damaged", TerminalFormatter.of(damage)));

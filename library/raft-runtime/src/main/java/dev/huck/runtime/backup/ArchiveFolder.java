@@ -1,6 +1,5 @@
 package dev.huck.runtime.backup;
 
-import dev.huck.runtime.disk.ReadOnlyDisk;
 import dev.huck.runtime.entry.LoggedEntryDecoder;
 import dev.huck.runtime.env.Disk;
 import dev.huck.runtime.snapshot.file.BackupFile;
@@ -8,7 +7,6 @@ import dev.huck.runtime.snapshot.file.CorruptSnapshotException;
 import dev.huck.runtime.snapshot.file.SnapshotStore.SnapshotInfo;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,7 +31,7 @@ import java.util.stream.Stream;
  * @param progress of all groups, read before the folder was listed
  */
 record ArchiveFolder(
-        Path path, List<Backup> backups, List<ArchiveSegment> segments, long cluster, List<ArchiveProgress> progress) {
+        BackupPath path, List<Backup> backups, List<ArchiveSegment> segments, long cluster, List<ArchiveProgress> progress) {
     private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})-(0\\d{18})(?:\\.backup|-([0-9a-f]{16})\\.log)");
 
     // The first step of a listing backwards, in entries, and the growth of the further steps.
@@ -45,9 +43,9 @@ record ArchiveFolder(
      *
      * @param index the last entry that the backup covers
      */
-    record Backup(Path file, long index) {
+    record Backup(BackupPath file, long index) {
         SnapshotInfo readHeader() throws IOException {
-            try (Disk.File open = ReadOnlyDisk.openFile(file)) {
+            try (Disk.File open = file.open()) {
                 return BackupFile.readHeader(open, file.toString());
             }
         }
@@ -63,7 +61,7 @@ record ArchiveFolder(
 
         /** Verifies the whole file. */
         boolean isIntact() throws IOException {
-            try (Disk.File open = ReadOnlyDisk.openFile(file)) {
+            try (Disk.File open = file.open()) {
                 BackupFile.check(open, file.toString());
                 return true;
             } catch (CorruptSnapshotException | NoSuchFileException e) {
@@ -73,16 +71,16 @@ record ArchiveFolder(
     }
 
     /** Returns the folder of a cluster within the folder that {@code --backup-dir} names. */
-    static Path of(Path root, long cluster) {
+    static BackupPath of(BackupPath root, long cluster) {
         return root.resolve(String.format(Locale.ROOT, "%016x", cluster));
     }
 
-    static Path backupFile(Path folder, long cluster, long index) {
+    static BackupPath backupFile(BackupPath folder, long cluster, long index) {
         return folder.resolve(String.format(Locale.ROOT, "%016x-%019d.backup", cluster, index));
     }
 
     /** Returns the segment that the node with the store id {@code writer} begins at an index. */
-    static ArchiveSegment segment(Path folder, long cluster, long first, long writer) {
+    static ArchiveSegment segment(BackupPath folder, long cluster, long first, long writer) {
         String name = String.format(Locale.ROOT, "%016x-%019d-%016x.log", cluster, first, writer);
         return new ArchiveSegment(folder.resolve(name), first, writer);
     }
@@ -92,7 +90,7 @@ record ArchiveFolder(
      *
      * @throws IOException if the folder can't be read, or has files of several clusters
      */
-    static ArchiveFolder list(Path path) throws IOException {
+    static ArchiveFolder list(BackupPath path) throws IOException {
         return list(path, List.of());
     }
 
@@ -102,17 +100,17 @@ record ArchiveFolder(
     }
 
     /** Lists a cluster's folder with its progress. */
-    static ArchiveFolder open(Path path) throws IOException {
+    static ArchiveFolder open(BackupPath path) throws IOException {
         return list(path, ProgressFile.readAll(GroupArchive.homeOf(path)));
     }
 
     /** Lists only the files that begin at or before an index. */
-    static ArchiveFolder listUpTo(Path path, long index) throws IOException {
+    static ArchiveFolder listUpTo(BackupPath path, long index) throws IOException {
         return list(path, "", index, true, List.of());
     }
 
     /** Lists only the backups, which takes little memory however many segments there are. */
-    static ArchiveFolder listBackups(Path path) throws IOException {
+    static ArchiveFolder listBackups(BackupPath path) throws IOException {
         return list(path, "", Long.MAX_VALUE, false, List.of());
     }
 
@@ -120,8 +118,8 @@ record ArchiveFolder(
      * Lists the newest files of a store, which may have a million: those from an index on, and earlier ones in growing steps until a test
      * is passed. Lists a local folder whole.
      */
-    static ArchiveFolder listBack(Path path, long cluster, long index, Sufficiency test) throws IOException {
-        if (!ArchiveFiles.isInStore(path)) {
+    static ArchiveFolder listBack(BackupPath path, long cluster, long index, Sufficiency test) throws IOException {
+        if (!path.isInStore()) {
             return list(path);
         }
         ArchiveFolder listed = new ArchiveFolder(path, List.of(), List.of(), cluster, List.of());
@@ -156,18 +154,18 @@ record ArchiveFolder(
         return NAME.matcher(name).matches();
     }
 
-    private static ArchiveFolder list(Path path, List<ArchiveProgress> progress) throws IOException {
+    private static ArchiveFolder list(BackupPath path, List<ArchiveProgress> progress) throws IOException {
         return list(path, "", Long.MAX_VALUE, true, progress);
     }
 
     /** @param lastIndex the listing ends at the first file of a later index */
     private static ArchiveFolder list(
-            Path path, String after, long lastIndex, boolean hasSegments, List<ArchiveProgress> progress)
+            BackupPath path, String after, long lastIndex, boolean hasSegments, List<ArchiveProgress> progress)
             throws IOException {
         List<Backup> backups = new ArrayList<>();
         List<ArchiveSegment> segments = new ArrayList<>();
         Set<String> clusters = new HashSet<>();
-        ArchiveFiles.visit(path, after, (fileName, file) -> {
+        path.visit(after, (fileName, file) -> {
             Matcher name = NAME.matcher(fileName);
             if (!name.matches()) {
                 return true;
@@ -197,7 +195,7 @@ record ArchiveFolder(
      * @return empty if the folder has no archive
      * @throws IOException if the folder can't be read, or has archives of several clusters
      */
-    static Optional<ArchiveFolder> find(Path path) throws IOException {
+    static Optional<ArchiveFolder> find(BackupPath path) throws IOException {
         List<ArchiveFolder> found = findAll(path);
         if (found.size() > 1) {
             throw severalClusters(path, found);
@@ -206,13 +204,13 @@ record ArchiveFolder(
     }
 
     /** Returns the folder itself if it is an archive, or else the current history of each cluster within it. */
-    static List<ArchiveFolder> findAll(Path path) throws IOException {
+    static List<ArchiveFolder> findAll(BackupPath path) throws IOException {
         ArchiveFolder itself = open(path);
         if (!itself.isEmpty()) {
             return List.of(itself);
         }
-        Map<Path, ArchiveFolder> found = new TreeMap<>();
-        for (Path child : History.folders(path)) {
+        Map<BackupPath, ArchiveFolder> found = new TreeMap<>();
+        for (BackupPath child : History.folders(path)) {
             ArchiveFolder archive = open(child);
             if (archive.isEmpty()) {
                 continue;
@@ -229,7 +227,7 @@ record ArchiveFolder(
     }
 
     /** Returns the request to name one of several clusters' folders. */
-    static IOException severalClusters(Path path, List<ArchiveFolder> found) throws IOException {
+    static IOException severalClusters(BackupPath path, List<ArchiveFolder> found) throws IOException {
         ArchiveFolder current = CurrentClusterFile.choose(path, found).orElse(null);
         List<String> descriptions = new ArrayList<>();
         for (ArchiveFolder archive : found) {

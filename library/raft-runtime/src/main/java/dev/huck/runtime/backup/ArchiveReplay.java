@@ -120,14 +120,14 @@ final class ArchiveReplay {
     }
 
     /** Like {@link #run}, but returns the resulting backup file, which lies within a new folder. */
-    Path runInto(
+    BackupPath runInto(
             Path folder,
             MachineSource machines,
             Function<Machine, Function<Command, @Nullable CommandSpec>> nodeCommands)
             throws IOException {
         try (FileSystemDisk disk = new FileSystemDisk(folder);
                 SnapshotStore result = SnapshotStore.open(disk, 1)) {
-            return folder.resolve(run(machines, nodeCommands, result).name());
+            return BackupPath.of(folder.resolve(run(machines, nodeCommands, result).name()));
         }
     }
 

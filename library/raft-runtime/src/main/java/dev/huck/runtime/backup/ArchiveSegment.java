@@ -13,9 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.channels.SeekableByteChannel;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 
@@ -27,7 +25,7 @@ import java.util.List;
  * @param first the index of the first entry
  * @param writer the store id of the node that writes the file
  */
-record ArchiveSegment(Path file, long first, long writer) {
+record ArchiveSegment(BackupPath file, long first, long writer) {
     private static final int HEADER_BYTES = 28;
     private static final int INDEX_OFFSET = 4;
     private static final int TERM_OFFSET = 12;
@@ -58,7 +56,7 @@ record ArchiveSegment(Path file, long first, long writer) {
     long append(long offset, List<LogEntry> entries) throws IOException {
         long length;
         try (FileChannel channel =
-                offset == 0 ? ArchiveFiles.create(file) : FileChannel.open(file, StandardOpenOption.WRITE)) {
+                offset == 0 ? ArchiveFiles.create(file.local()) : FileChannel.open(file.local(), StandardOpenOption.WRITE)) {
             if (channel.size() < offset) {
                 throw new NoSuchFileException(file.toString(), null, "its end was cut off");
             }
@@ -76,7 +74,7 @@ record ArchiveSegment(Path file, long first, long writer) {
             length = channel.position();
         }
         if (offset == 0) {
-            ArchiveFiles.syncParent(file);
+            ArchiveFiles.syncParent(file.local());
         }
         long index = entries.get(0).index();
         if (read(offset, index, index, entry -> true).next() != index + entries.size()) {
@@ -101,7 +99,7 @@ record ArchiveSegment(Path file, long first, long writer) {
 
     private End read(long offset, long indexAtOffset, long from, EntryVisitor visitor) throws IOException {
         long next = indexAtOffset;
-        try (SeekableByteChannel channel = Files.newByteChannel(file)) {
+        try (SeekableByteChannel channel = file.newByteChannel()) {
             long remaining = channel.size() - offset;
             InputStream in = new BufferedInputStream(Channels.newInputStream(channel.position(offset)), BUFFER_BYTES);
             for (; remaining >= HEADER_BYTES; next++) {
@@ -135,7 +133,7 @@ record ArchiveSegment(Path file, long first, long writer) {
 
     /** Returns the term of the first entry; 0 if its header is incomplete or damaged. */
     long firstTerm() throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
+        try (InputStream in = file.newInputStream()) {
             byte[] header = in.readNBytes(HEADER_BYTES);
             return header.length == HEADER_BYTES && Checksums.hasValidTrailer(header)
                     ? ByteBuffer.wrap(header).getLong(TERM_OFFSET)
@@ -145,8 +143,8 @@ record ArchiveSegment(Path file, long first, long writer) {
 
     /** Searches a damaged file at every offset for the header of an entry with at least the given index. */
     boolean hasHeaderFrom(long index) throws IOException {
-        try (InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)) {
-            long maxIndex = first + Files.size(file) / HEADER_BYTES;
+        try (InputStream in = new BufferedInputStream(file.newInputStream(), BUFFER_BYTES)) {
+            long maxIndex = first + file.size() / HEADER_BYTES;
             byte[] window = new byte[HEADER_BYTES];
             ByteBuffer header = ByteBuffer.wrap(window);
             for (int read = in.read(); read >= 0; read = in.read()) {
@@ -175,12 +173,12 @@ record ArchiveSegment(Path file, long first, long writer) {
 
     /** Deletes the file, and the {@linkplain ArchivedOutcomes outcomes} beside it. */
     void delete() throws IOException {
-        Files.deleteIfExists(ArchivedOutcomes.fileOf(this));
-        Files.deleteIfExists(file);
+        ArchivedOutcomes.fileOf(this).deleteIfExists();
+        file.deleteIfExists();
     }
 
     /** Describes the damage at which reading has ended. */
     DirectoryDamage damage(End end) {
-        return new DirectoryDamage(String.valueOf(file.getFileName()), end.next(), end.next(), "the record is damaged");
+        return new DirectoryDamage(file.name(), end.next(), end.next(), "the record is damaged");
     }
 }

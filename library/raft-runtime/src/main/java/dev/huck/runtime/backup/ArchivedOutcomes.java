@@ -6,8 +6,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -22,8 +20,8 @@ import java.util.TreeMap;
 final class ArchivedOutcomes {
     private final Map<Long, NodeFiles> byWriter = new TreeMap<>();
 
-    static Path fileOf(ArchiveSegment segment) {
-        String name = String.valueOf(segment.file().getFileName());
+    static BackupPath fileOf(ArchiveSegment segment) {
+        String name = segment.file().name();
         return segment.file().resolveSibling(name.substring(0, name.lastIndexOf('.')) + ".outcomes");
     }
 
@@ -31,9 +29,9 @@ final class ArchivedOutcomes {
     static void append(ArchiveSegment segment, List<OutcomeRecord> records) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         records.forEach(record -> bytes.writeBytes(record.encode()));
-        Path file = fileOf(segment);
+        BackupPath file = fileOf(segment);
         try (FileChannel channel =
-                Files.exists(file) ? FileChannel.open(file, StandardOpenOption.APPEND) : ArchiveFiles.create(file)) {
+                file.exists() ? FileChannel.open(file.local(), StandardOpenOption.APPEND) : ArchiveFiles.create(file.local())) {
             for (ByteBuffer rest = ByteBuffer.wrap(bytes.toByteArray()); rest.hasRemaining(); ) {
                 channel.write(rest);
             }
@@ -49,7 +47,7 @@ final class ArchivedOutcomes {
         Map<Long, ArchiveSegment> starts = archive.lastSegmentsFrom(from);
         for (ArchiveSegment segment : archive.segments()) {
             boolean isNeeded = segment.first() > from || segment.equals(starts.get(segment.writer()));
-            if (isNeeded && Files.exists(fileOf(segment))) {
+            if (isNeeded && fileOf(segment).exists()) {
                 byWriter.computeIfAbsent(segment.writer(), writer -> new NodeFiles(new RecordedOutcomes(lastComplete)))
                         .unread
                         .add(fileOf(segment));
@@ -68,14 +66,14 @@ final class ArchivedOutcomes {
             while (node.lastIndexBeforeNewestFile < index && !node.unread.isEmpty()) {
                 node.outcomes.forgetBefore(index);
                 node.lastIndexBeforeNewestFile = node.outcomes.lastIndex();
-                node.outcomes.addAll(Files.readAllBytes(node.unread.remove()));
+                node.outcomes.addAll(node.unread.remove().readAllBytes());
             }
         }
     }
 
     private static final class NodeFiles {
         final RecordedOutcomes outcomes;
-        final Queue<Path> unread = new ArrayDeque<>();
+        final Queue<BackupPath> unread = new ArrayDeque<>();
         long lastIndexBeforeNewestFile;
 
         NodeFiles(RecordedOutcomes outcomes) {

@@ -9,8 +9,6 @@ import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.group.directory.GroupRecord;
 import dev.huck.runtime.storage.GroupedDirectory;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +23,7 @@ public final class BackupFolders {
     private BackupFolders() {}
 
     /** A backup of the default group is reported as incomplete if its cluster had other groups. */
-    public static NodeDirectory openFile(Path file) throws IOException {
+    public static NodeDirectory openFile(BackupPath file) throws IOException {
         List<DirectoryDamage> missing = new BackupSource(file)
                 .groups().groups().values().stream()
                         .filter(GroupRecord::isReady)
@@ -36,11 +34,11 @@ public final class BackupFolders {
     }
 
     /** Returns null if the path is not a backup folder. */
-    public static @Nullable NodeDirectory open(Path folder) throws IOException {
+    public static @Nullable NodeDirectory open(BackupPath folder) throws IOException {
         if (new BackupSet(folder).exists()) {
             return open(new BackupSet(folder));
         }
-        List<ArchiveFolder> clusters = Files.isDirectory(folder) ? ArchiveFolder.findAll(folder) : List.of();
+        List<ArchiveFolder> clusters = folder.isDirectory() ? ArchiveFolder.findAll(folder) : List.of();
         if (clusters.size() <= 1) {
             return clusters.isEmpty() ? null : open(clusters.get(0), List.of());
         }
@@ -48,7 +46,7 @@ public final class BackupFolders {
         if (current == null) {
             throw ArchiveFolder.severalClusters(folder, clusters);
         }
-        List<Path> others = clusters.stream()
+        List<BackupPath> others = clusters.stream()
                 .filter(each -> !each.equals(current))
                 .map(ArchiveFolder::path)
                 .toList();
@@ -59,12 +57,12 @@ public final class BackupFolders {
     }
 
     private static NodeDirectory open(BackupSet set) throws IOException {
-        Path home = set.fileOf(Groups.DEFAULT);
+        BackupPath home = set.fileOf(Groups.DEFAULT);
         SortedMap<String, Supplier<NodeDirectory>> groups = new TreeMap<>();
         List<DirectoryDamage> missing = new ArrayList<>();
         for (GroupRecord group : new BackupSource(home).groups().groups().values()) {
-            Path file = set.fileOf(group.name());
-            if (Files.exists(file)) {
+            BackupPath file = set.fileOf(group.name());
+            if (file.exists()) {
                 groups.put(group.name(), () -> new OfflineBackupInspector(file));
                 Optional.ofNullable(set.describeWrongFile(group.name()))
                         .ifPresent(why -> missing.add(damage(group.name(), why)));
@@ -88,8 +86,8 @@ public final class BackupFolders {
             // A group that is dropped within its first second has no backup, and no restore needs one.
             if (!archive.backups().isEmpty()) {
                 groups.put(
-                        group.root().getFileName()
-                                + (wasForced ? "/" + group.path().getFileName() : ""),
+                        group.root().name()
+                                + (wasForced ? "/" + group.path().name() : ""),
                         () -> new OfflineArchiveInspector(archive));
             }
         }
@@ -165,7 +163,7 @@ public final class BackupFolders {
             return set.fileOf(group.name()) + " is missing";
         }
         return archive.root()
-                + (Files.exists(archive.path()) ? " ends when the group moved to other nodes" : " has no backup")
+                + (archive.path().exists() ? " ends when the group moved to other nodes" : " has no backup")
                 + ", so copy that folder from one of the nodes " + String.join(", ", group.nodes());
     }
 }

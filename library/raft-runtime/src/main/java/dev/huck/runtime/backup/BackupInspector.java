@@ -5,13 +5,11 @@ import dev.huck.raft.api.DirectoryDamage;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.NodeDirectory;
 import dev.huck.runtime.disk.IoErrors;
-import dev.huck.runtime.disk.ReadOnlyDisk;
 import dev.huck.runtime.env.Disk;
 import dev.huck.runtime.snapshot.file.BackupFile;
 import dev.huck.runtime.snapshot.file.CorruptSnapshotException;
 import dev.huck.runtime.snapshot.file.SnapshotStore.SnapshotInfo;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +18,7 @@ abstract class BackupInspector implements NodeDirectory {
     private final String refusal;
 
     /** @param explanation what the path is, up to the advice to restore it */
-    BackupInspector(Path path, String explanation) {
+    BackupInspector(BackupPath path, String explanation) {
         this.refusal =
                 "ERR " + path + " " + explanation + ", start a node with an empty directory and --restore " + path;
     }
@@ -31,8 +29,8 @@ abstract class BackupInspector implements NodeDirectory {
     }
 
     /** Verifies a backup file. If the file is damaged, reports a damage of the given part and returns null. */
-    static @Nullable SnapshotInfo check(Path file, String name, String part, Consumer<DirectoryDamage> damages) {
-        try (Disk.File open = ReadOnlyDisk.openFile(file)) {
+    static @Nullable SnapshotInfo check(BackupPath file, String name, String part, Consumer<DirectoryDamage> damages) {
+        try (Disk.File open = file.open()) {
             return BackupFile.check(open, name).info();
         } catch (CorruptSnapshotException e) {
             damages.accept(new DirectoryDamage(part, 0, 0, String.valueOf(e.getMessage())));

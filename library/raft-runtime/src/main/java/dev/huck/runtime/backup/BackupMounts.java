@@ -35,11 +35,11 @@ record BackupMounts(Path table, Path mounts, Path directory) {
         Path real = realPath(folder);
         Path record = directory.resolve(RECORD);
         Set<String> mounted = above(real, mountPoints(mounts));
-        Set<String> recorded = above(real, ArchiveFiles.readText(record).lines().toList());
+        Set<String> recorded = above(real, BackupPath.of(record).readText().lines().toList());
         require(above(real, mountPoints(table)), mounted, "remove it from " + table);
         require(recorded, mounted, "delete " + record);
         if (!recorded.equals(mounted)) {
-            ArchiveFiles.writeText(record, String.join("\n", mounted));
+            BackupPath.of(record).writeText(String.join("\n", mounted));
         }
     }
 
@@ -67,7 +67,7 @@ record BackupMounts(Path table, Path mounts, Path directory) {
     }
 
     private static List<String> mountPoints(Path list) throws IOException {
-        return (Files.isReadable(list) ? ArchiveFiles.readText(list) : "")
+        return (Files.isReadable(list) ? BackupPath.of(list).readText() : "")
                 .lines()
                 .map(line -> line.strip().split("\\s+", -1))
                 .filter(fields -> fields.length > 1 && !fields[0].startsWith("#"))

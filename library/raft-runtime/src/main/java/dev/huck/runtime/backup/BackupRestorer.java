@@ -1,5 +1,6 @@
 package dev.huck.runtime.backup;
 
+import dev.huck.raft.api.internal.PathNames;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.HuckException;
@@ -134,7 +135,7 @@ public final class BackupRestorer {
             }
             LOG.info(
                     "restored the backup {}: a new cluster with the data up to entry {} of the old one",
-                    options.restore().orElseThrow(),
+                    PathNames.describe(options.restore().orElseThrow()),
                     info.position().index());
         }
     }

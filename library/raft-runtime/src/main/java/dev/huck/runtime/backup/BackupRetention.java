@@ -2,9 +2,7 @@ package dev.huck.runtime.backup;
 
 import dev.huck.runtime.snapshot.file.SnapshotStore.SnapshotInfo;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -37,7 +35,7 @@ final class BackupRetention {
     /** The monotonic time at which each temporary file was first seen with its size. */
     private final Map<TemporaryFile, Long> temporaries = new HashMap<>();
 
-    private record TemporaryFile(Path file, long size) {}
+    private record TemporaryFile(BackupPath file, long size) {}
 
     BackupRetention(Duration interval, Duration retention, LongSupplier nanoTime) {
         this.interval = interval;
@@ -46,7 +44,7 @@ final class BackupRetention {
     }
 
     /** Returns the file to which the node with a store id copies a backup before the backup gets its name. */
-    static Path temporaryFile(Path folder, long writer) {
+    static BackupPath temporaryFile(BackupPath folder, long writer) {
         return folder.resolve(String.format(Locale.ROOT, "backup-%016x.tmp", writer));
     }
 
@@ -70,7 +68,7 @@ final class BackupRetention {
             intact += backups.get(i).index() == verifiedIndex || backups.get(i).isIntact() ? 1 : 0;
         }
         for (ArchiveFolder.Backup backup : backups.subList(0, first)) {
-            Files.deleteIfExists(backup.file());
+            backup.file().deleteIfExists();
         }
         long oldestKept = backups.get(first).index();
         ArchiveFolder oldest = ArchiveFolder.listUpTo(archive.path(), oldestKept + 1);
@@ -121,22 +119,22 @@ final class BackupRetention {
         }
     }
 
-    private void deleteAbandonedTemporaries(Path folder) throws IOException {
+    private void deleteAbandonedTemporaries(BackupPath folder) throws IOException {
         Set<TemporaryFile> present = new HashSet<>();
         long now = nanoTime.getAsLong();
-        for (Path file : ArchiveFiles.withPrefix(folder, "backup-")) {
+        for (BackupPath file : folder.withPrefix("backup-")) {
             try {
-                if (TEMPORARY.matcher(String.valueOf(file.getFileName())).matches()) {
-                    TemporaryFile seen = new TemporaryFile(file, Files.size(file));
+                if (TEMPORARY.matcher(file.name()).matches()) {
+                    TemporaryFile seen = new TemporaryFile(file, file.size());
                     present.add(seen);
                     if (now - temporaries.computeIfAbsent(seen, any -> now) > TEMPORARY_LIFETIME_NANOS) {
-                        Files.delete(file);
+                        file.deleteIfExists();
                     }
                 }
             } catch (NoSuchFileException e) {
                 // Its writer has just finished.
             }
         }
-        temporaries.keySet().removeIf(seen -> seen.file().startsWith(folder) && !present.contains(seen));
+        temporaries.keySet().removeIf(seen -> seen.file().parent().equals(folder.absolute()) && !present.contains(seen));
     }
 }

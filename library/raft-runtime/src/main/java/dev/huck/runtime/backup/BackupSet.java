@@ -1,14 +1,11 @@
 package dev.huck.runtime.backup;
 
 import dev.huck.raft.api.Groups;
-import dev.huck.runtime.disk.ReadOnlyDisk;
 import dev.huck.runtime.env.Disk;
 import dev.huck.runtime.snapshot.file.BackupFile;
 import dev.huck.runtime.snapshot.file.CorruptSnapshotException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * so the optional file {@code MANIFEST} has a line for each group, with its name and the identity of its snapshot. A further line names
  * the shards that had writes during the backup, if there were several.
  */
-record BackupSet(Path path) {
+record BackupSet(BackupPath path) {
     private static final String SUFFIX = ".backup";
     private static final String MANIFEST = "MANIFEST";
 
@@ -30,10 +27,10 @@ record BackupSet(Path path) {
 
     /** Whether the folder has a backup of the default group. */
     boolean exists() {
-        return Files.isRegularFile(fileOf(Groups.DEFAULT));
+        return fileOf(Groups.DEFAULT).isRegularFile();
     }
 
-    Path fileOf(String group) {
+    BackupPath fileOf(String group) {
         return path.resolve(fileName(group));
     }
 
@@ -51,12 +48,12 @@ record BackupSet(Path path) {
         if (busyShards.size() > 1) {
             lines.append(BUSY).append(String.join(", ", busyShards)).append('\n');
         }
-        ArchiveFiles.writeText(path.resolve(MANIFEST), lines.toString());
+        path.resolve(MANIFEST).writeText(lines.toString());
     }
 
     /** Says why the shards' files are not of one moment; empty if they are, or if an earlier release has written them. */
     Optional<String> describeBusyShards() throws IOException {
-        return ArchiveFiles.readText(path.resolve(MANIFEST))
+        return path.resolve(MANIFEST).readText()
                 .lines()
                 .filter(line -> line.startsWith(BUSY))
                 .map(
@@ -68,8 +65,8 @@ record BackupSet(Path path) {
     /** Says that a group's file was written for another group; otherwise null. An operator may have added any backup of the group. */
     @Nullable
     String describeWrongFile(String group) throws IOException {
-        Path manifest = path.resolve(MANIFEST);
-        if (Files.notExists(manifest)) {
+        BackupPath manifest = path.resolve(MANIFEST);
+        if (manifest.notExists()) {
             return null;
         }
         String identity;
@@ -78,7 +75,7 @@ record BackupSet(Path path) {
         } catch (CorruptSnapshotException damaged) {
             return null; // The check of the file reports that.
         }
-        List<String> owners = Files.readAllLines(manifest, StandardCharsets.ISO_8859_1).stream()
+        List<String> owners = new String(manifest.readAllBytes(), StandardCharsets.ISO_8859_1).lines()
                 .filter(line -> line.endsWith(identity))
                 .map(line -> line.substring(0, line.length() - identity.length()))
                 .toList();
@@ -89,7 +86,7 @@ record BackupSet(Path path) {
     }
 
     private String identityOf(String group) throws IOException {
-        try (Disk.File file = ReadOnlyDisk.openFile(fileOf(group))) {
+        try (Disk.File file = fileOf(group).open()) {
             return " " + PreparedBackup.snapshotId(BackupFile.readHeader(file, fileName(group)));
         }
     }

@@ -5,7 +5,6 @@ import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.internal.StorePath;
 import dev.huck.runtime.command.GroupBackupCommand;
 import dev.huck.runtime.connection.LocalClient;
 import dev.huck.runtime.disk.ContentFile;
@@ -55,7 +54,7 @@ public final class BackupSetWriter implements GroupBackupCommand.Writer {
     }
 
     @Override
-    public CompletionStage<Path> start(Groups groups) {
+    public CompletionStage<String> start(Groups groups) {
         if (!isRunning.compareAndSet(false, true)) {
             return CompletableFuture.failedFuture(
                     new HuckException.Busy("BUSY this node is already writing a backup of all groups"));
@@ -68,7 +67,7 @@ public final class BackupSetWriter implements GroupBackupCommand.Writer {
         return CompletableFuture.supplyAsync(
                 () -> {
                     Map<String, String> missing = new TreeMap<>();
-                    Path folder;
+                    BackupPath folder;
                     try {
                         folder = write(groups, missing);
                     } catch (IOException | HuckException e) {
@@ -80,17 +79,17 @@ public final class BackupSetWriter implements GroupBackupCommand.Writer {
                         throw new HuckException.Rejected("ERR the backup " + folder + " has all groups except "
                                 + String.join(", ", missing.keySet()) + ": " + String.join("; ", missing.values()));
                     }
-                    return folder;
+                    return folder.toString();
                 },
                 ownThread);
     }
 
     /** The folder gets its name only when it has all groups that can be reached. */
-    private Path write(Groups groups, Map<String, String> missing) throws IOException {
+    private BackupPath write(Groups groups, Map<String, String> missing) throws IOException {
         Path parent = options.backupDirectory().orElse(null);
         String name = FOLDER_NAME.format(options.clock().instant());
-        if (parent != null && ArchiveFiles.isInStore(parent)) {
-            return upload(groups, new BackupSet(parent.resolve(name)), missing);
+        if (parent != null && BackupPath.of(parent).isInStore()) {
+            return upload(groups, new BackupSet(BackupPath.of(parent).resolve(name)), missing);
         }
         if (parent == null) {
             parent = options.directory().resolve("backups");
@@ -102,40 +101,41 @@ public final class BackupSetWriter implements GroupBackupCommand.Writer {
         }
         Path folder = parent.resolve(name);
         Path temporary = Files.createTempDirectory(parent, "incomplete-");
+        BackupSet set = new BackupSet(BackupPath.of(temporary));
         try {
             try (FileSystemDisk disk = new FileSystemDisk(temporary)) {
-                copyAll(groups, disk, new BackupSet(temporary), missing, group -> {});
+                copyAll(groups, disk, set, missing, group -> {});
             }
             Files.delete(temporary.resolve("LOCK"));
             for (String group : missing.keySet()) {
-                Files.deleteIfExists(new BackupSet(temporary).fileOf(group));
+                set.fileOf(group).deleteIfExists();
             }
-            ArchiveFiles.syncParent(new BackupSet(temporary).fileOf(Groups.DEFAULT));
+            ArchiveFiles.syncParent(set.fileOf(Groups.DEFAULT).local());
             Files.move(temporary, folder, StandardCopyOption.ATOMIC_MOVE);
             ArchiveFiles.syncParent(folder);
         } finally {
             FileSystemDisk.deleteAll(temporary);
         }
-        return folder.toAbsolutePath().normalize();
+        return BackupPath.of(folder).absolute();
     }
 
     /** Each group passes through the node's disk. The default group comes last, as its file makes the folder a backup. */
-    private Path upload(Groups groups, BackupSet target, Map<String, String> missing) throws IOException {
-        BackupSet local = new BackupSet(options.directory().resolve("snapshots.upload"));
+    private BackupPath upload(Groups groups, BackupSet target, Map<String, String> missing) throws IOException {
+        BackupSet local = new BackupSet(BackupPath.of(options.directory().resolve("snapshots.upload")));
         CopyListener upload = group -> {
-            StorePath object = (StorePath) target.fileOf(group);
-            try (SeekableByteChannel file = Files.newByteChannel(local.fileOf(group))) {
+            BackupPath object = target.fileOf(group);
+            try (SeekableByteChannel file = local.fileOf(group).newByteChannel()) {
                 object.store()
                         .write(object.key(), file.size(), ContentFile.of(file).content());
             }
-            Files.delete(local.fileOf(group));
+            local.fileOf(group).deleteIfExists();
         };
-        FileSystemDisk.deleteAll(local.path());
-        try (FileSystemDisk disk = new FileSystemDisk(local.path())) {
+        local.path().deleteAll();
+        try (FileSystemDisk disk = new FileSystemDisk(local.path().local())) {
             copyAll(groups, disk, target, missing, upload);
             upload.onCopied(Groups.DEFAULT);
         } finally {
-            FileSystemDisk.deleteAll(local.path());
+            local.path().deleteAll();
         }
         return target.path();
     }

@@ -4,7 +4,6 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.VersionRange;
-import dev.huck.runtime.disk.ReadOnlyDisk;
 import dev.huck.runtime.env.Disk;
 import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.logging.EngineLogger;
@@ -17,8 +16,6 @@ import dev.huck.runtime.snapshot.file.CorruptSnapshotException;
 import java.io.DataInput;
 import java.io.EOFException;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Optional;
 import org.slf4j.Logger;
 
@@ -26,15 +23,15 @@ import org.slf4j.Logger;
  * The backup file that {@code --restore} names, and the checks that every engine runs on it before writing anything. A
  * check that fails throws {@link HuckException.StartFailed}.
  */
-public record BackupSource(Path path) {
+public record BackupSource(BackupPath path) {
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     /** Opens the backup file for reading. */
     Disk.File open() throws IOException {
-        if (!Files.isRegularFile(path)) {
-            throw refused(Files.exists(path) ? "it is not a file" : "there is no such file");
+        if (!path.isRegularFile()) {
+            throw refused(path.exists() ? "it is not a file" : "there is no such file");
         }
-        return ReadOnlyDisk.openFile(path);
+        return path.open();
     }
 
     /** Returns the groups that the backup lists; none if the file is damaged, which {@link #check} reports. */

@@ -1,13 +1,12 @@
 package dev.huck.runtime.backup;
 
+import java.time.Instant;
 import dev.huck.raft.api.ConfigurationInfo;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Role;
-import dev.huck.raft.api.internal.StorePath;
 import dev.huck.runtime.disk.ContentFile;
 import dev.huck.runtime.disk.IoErrors;
-import dev.huck.runtime.disk.ReadOnlyDisk;
 import dev.huck.runtime.engine.ClusterAdmin;
 import dev.huck.runtime.env.Disk;
 import dev.huck.runtime.logging.EngineLogger;
@@ -18,8 +17,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -51,7 +48,7 @@ final class BackupWriter {
     private static final int MAX_PROMPT_BACKUPS = 10;
 
     private final long createdAt = System.nanoTime();
-    private final Path folder;
+    private final BackupPath folder;
     private final long cluster;
     private final Options options;
     private final ClusterAdmin admin;
@@ -83,7 +80,7 @@ final class BackupWriter {
      * @param version changes when an idle group's backup is written again; it is never read as a time
      * @param since the monotonic time at which this node first saw that version
      */
-    private record SeenBackup(long index, FileTime version, long since) {
+    private record SeenBackup(long index, Instant version, long since) {
         Duration age() {
             return Duration.ofNanos(System.nanoTime() - since);
         }
@@ -96,7 +93,7 @@ final class BackupWriter {
     }
 
     BackupWriter(
-            Path folder,
+            BackupPath folder,
             long cluster,
             Options options,
             ClusterAdmin admin,
@@ -122,7 +119,7 @@ final class BackupWriter {
         SeenBackup old = newestSeen;
         SeenBackup seen = newest == null
                 ? null
-                : new SeenBackup(newest.index(), Files.getLastModifiedTime(newest.file()), System.nanoTime());
+                : new SeenBackup(newest.index(), newest.file().modified(), System.nanoTime());
         if (seen == null
                 || old == null
                 || old.index() != seen.index()
@@ -270,7 +267,7 @@ final class BackupWriter {
 
     /** Returns the last index after a backup that the archive lacks; 0 if the archive has no gap there. */
     private static long endOfLastGap(ArchiveFolder archive, long backupIndex) throws IOException {
-        if (ArchiveFiles.isInStore(archive.path())) {
+        if (archive.path().isInStore()) {
             return SkipMarkers.endOfLastGap(archive, backupIndex);
         }
         long missing = 0;
@@ -286,7 +283,7 @@ final class BackupWriter {
         try {
             write(writer, mustCover, source);
         } catch (IOException e) {
-            if (ArchiveFiles.isInStore(folder)) {
+            if (folder.isInStore()) {
                 throw e; // Each retry would list the whole archive, and a store is rarely full.
             }
             try {
@@ -300,15 +297,15 @@ final class BackupWriter {
     }
 
     private void write(long writer, long mustCover, SnapshotSource source) throws IOException {
-        Path temporary = BackupRetention.temporaryFile(folder, writer);
-        boolean isLocal = !ArchiveFiles.isInStore(folder);
-        if (isLocal && Files.getFileStore(folder).getUsableSpace() < snapshots.newestBytes()) {
+        BackupPath temporary = BackupRetention.temporaryFile(folder, writer);
+        boolean isLocal = !folder.isInStore();
+        if (isLocal && Files.getFileStore(folder.local()).getUsableSpace() < snapshots.newestBytes()) {
             throw new IOException(folder + " has no space for " + snapshots.newestBytes() + " bytes");
         }
         long index;
         try {
             // The file is created first, so that an unusable folder or store costs no snapshot.
-            ArchiveFiles.write(temporary, new byte[0]);
+            temporary.write(new byte[0]);
             SnapshotInfo snapshot = source.get();
             if (snapshot == null) {
                 return;
@@ -317,7 +314,7 @@ final class BackupWriter {
             if (index < mustCover) {
                 throw new IOException("the snapshot does not cover the gap in the archived log yet");
             }
-            Path file = ArchiveFolder.backupFile(folder, cluster, index);
+            BackupPath file = ArchiveFolder.backupFile(folder, cluster, index);
             copy(snapshot, temporary, file);
             LOG.info("wrote the backup {}", file);
         } finally {
@@ -327,17 +324,17 @@ final class BackupWriter {
         // A file server's times may be too coarse to tell this version from the last.
         ArchiveFolder.Backup newest =
                 archive.newestBackup().orElseThrow(() -> new NoSuchFileException(folder.toString()));
-        newestSeen = new SeenBackup(newest.index(), Files.getLastModifiedTime(newest.file()), System.nanoTime());
+        newestSeen = new SeenBackup(newest.index(), newest.file().modified(), System.nanoTime());
         initialStamp = null;
         initialAge = Duration.ZERO;
         retention.apply(archive, index, Duration.ZERO);
     }
 
-    private void deleteTemporary(Path temporary) throws IOException {
+    private void deleteTemporary(BackupPath temporary) throws IOException {
         try {
-            Files.deleteIfExists(temporary);
+            temporary.deleteIfExists();
         } catch (IOException e) {
-            if (ArchiveFiles.isInStore(folder) && Files.exists(temporary)) {
+            if (folder.isInStore() && temporary.exists()) {
                 throw new IOException(
                         "the store does not let this node delete its own objects. A write-once bucket can't hold the backups:"
                                 + " use one with versioning instead. " + IoErrors.describe(e),
@@ -384,7 +381,7 @@ final class BackupWriter {
     }
 
     /** Only a verified copy gets the name of a backup. */
-    private void copy(SnapshotInfo snapshot, Path temporary, Path file) throws IOException {
+    private void copy(SnapshotInfo snapshot, BackupPath temporary, BackupPath file) throws IOException {
         // Reading the first byte verifies the whole snapshot, so that is done once, although a store may read
         // repeatedly.
         byte[] first = snapshots.read(snapshot, 0, 1);
@@ -397,15 +394,15 @@ final class BackupWriter {
                             .array()
                     : snapshots.read(snapshot, at, count);
         });
-        if (file instanceof StorePath object) {
+        if (file.isInStore()) {
 
-            object.store().write(object.key(), source.length(), source.content());
+            file.store().write(file.key(), source.length(), source.content());
         } else {
-            FolderStore.copy(source, temporary);
-            try (Disk.File copy = ReadOnlyDisk.openFile(temporary)) {
+            FolderStore.copy(source, temporary.local());
+            try (Disk.File copy = temporary.open()) {
                 BackupFile.check(copy, temporary.toString());
             }
-            FolderStore.rename(temporary, file);
+            FolderStore.rename(temporary.local(), file.local());
         }
     }
 

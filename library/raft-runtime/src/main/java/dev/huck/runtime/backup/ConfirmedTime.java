@@ -32,7 +32,7 @@ record ConfirmedTime(long index, long nanos, long logAhead, long delay) {
                 .sorted(Comparator.comparingLong(ArchiveProgress.Confirmation::nanos)
                         .reversed())
                 .toList();
-        boolean isInStore = ArchiveFiles.isInStore(archive.path());
+        boolean isInStore = archive.path().isInStore();
         long busyDelay = isInStore ? UploadSchedule.PERIOD_NANOS : 0;
         long idleDelay = isInStore ? UploadSchedule.IDLE_PERIOD_NANOS : 0;
         for (ArchiveProgress.Confirmation each : all) {

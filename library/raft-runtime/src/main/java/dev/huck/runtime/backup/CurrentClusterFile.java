@@ -1,7 +1,6 @@
 package dev.huck.runtime.backup;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -18,21 +17,21 @@ final class CurrentClusterFile {
 
     /** Records that a cluster is at work, unless no other cluster has a subfolder. */
     static void write(History history) throws IOException {
-        List<Path> folders = History.folders(history.root());
+        List<BackupPath> folders = History.folders(history.root());
         String text = Stream.concat(Stream.of(history.folder()), folders.stream())
                 .distinct()
-                .map(folder -> folder.getFileName() + "\n")
+                .map(folder -> folder.name() + "\n")
                 .collect(Collectors.joining());
-        Path file = history.root().resolve(NAME);
+        BackupPath file = history.root().resolve(NAME);
         if (folders.size() > History.all(history.root(), history.cluster()).size()
-                && !text.equals(ArchiveFiles.readText(file))) {
-            ArchiveFiles.writeText(file, text);
+                && !text.equals(file.readText())) {
+            file.writeText(text);
         }
     }
 
     /** Chooses among the archives of several clusters; empty if the file is missing or outdated. */
-    static Optional<ArchiveFolder> choose(Path root, List<ArchiveFolder> clusters) throws IOException {
-        List<Path> known = ArchiveFiles.readText(root.resolve(NAME))
+    static Optional<ArchiveFolder> choose(BackupPath root, List<ArchiveFolder> clusters) throws IOException {
+        List<BackupPath> known = root.resolve(NAME).readText()
                 .lines()
                 .filter(line -> line.matches("[0-9a-f]{16}"))
                 .map(root::resolve)

@@ -2,7 +2,6 @@ package dev.huck.runtime.backup;
 
 import dev.huck.runtime.logging.EngineLogger;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +23,7 @@ final class CurrentHistory {
     /** How long a group waits at the node's start for the checks of the others, which may have moved or have no quorum. */
     private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private final Path root;
+    private final BackupPath root;
     private final long cluster;
     private final long writer;
     private final BooleanSupplier hasLeader;
@@ -38,7 +37,7 @@ final class CurrentHistory {
     private @Nullable Long waitingSince;
 
     /** @param hasLeader whether the default group has a leader */
-    CurrentHistory(Path root, long cluster, long writer, BooleanSupplier hasLeader) {
+    CurrentHistory(BackupPath root, long cluster, long writer, BooleanSupplier hasLeader) {
         this.root = root;
         this.cluster = cluster;
         this.writer = writer;

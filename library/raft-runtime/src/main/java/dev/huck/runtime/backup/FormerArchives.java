@@ -1,14 +1,11 @@
 package dev.huck.runtime.backup;
 
-import dev.huck.runtime.disk.FileSystemDisk;
 import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.group.directory.GroupRecord;
 import dev.huck.runtime.logging.EngineLogger;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +28,7 @@ final class FormerArchives {
     private final LongSupplier nanoTime;
 
     /** For each file {@code ended}, the monotonic time at which its count was 0. */
-    private final Map<Path, Long> endedAt = new HashMap<>();
+    private final Map<BackupPath, Long> endedAt = new HashMap<>();
 
     FormerArchives(Duration interval, Duration retention, LongSupplier nanoTime) {
         this.retention = retention;
@@ -41,18 +38,18 @@ final class FormerArchives {
 
     /** A listed group without a writer here has moved or is lost, and keeps its newest backups. */
     void deleteExpired(History current, GroupDirectory directory) throws IOException {
-        endedAt.keySet().removeIf(Files::notExists);
+        endedAt.keySet().removeIf(BackupPath::notExists);
         for (GroupArchive archive :
                 directory.isInUse() ? GroupArchive.all(current.folder()) : List.<GroupArchive>of()) {
             try {
                 if (archive.isCurrent(directory)) {
-                    Files.deleteIfExists(archive.path().resolve(ENDED));
+                    archive.path().resolve(ENDED).deleteIfExists();
                 } else if (archive.isListed(directory)) {
-                    Files.deleteIfExists(archive.path().resolve(ENDED));
+                    archive.path().resolve(ENDED).deleteIfExists();
                     lostGroups.apply(ArchiveFolder.listBackups(archive.path()), 0, Duration.ZERO);
                 } else if (hasExpired(archive.path())) {
-                    FileSystemDisk.deleteAll(archive.path());
-                    Files.deleteIfExists(archive.root());
+                    archive.path().deleteAll();
+                    archive.root().deleteIfExists();
                 }
             } catch (NoSuchFileException | DirectoryNotEmptyException e) {
                 // Another node is at work in the same folder, or the group has a later archive.
@@ -61,7 +58,7 @@ final class FormerArchives {
         for (History old : current.abandoned()) {
             try {
                 if (hasExpired(old.folder()) && isReplaced(old, current, directory)) {
-                    FileSystemDisk.deleteAll(old.folder());
+                    old.folder().deleteAll();
                     LOG.info("deleted the abandoned history {}, as the retention period has passed", old.folder());
                 }
             } catch (NoSuchFileException | DirectoryNotEmptyException e) {
@@ -74,7 +71,7 @@ final class FormerArchives {
     private static boolean isReplaced(History old, History current, GroupDirectory directory) throws IOException {
         for (GroupRecord group : directory.groups().values()) {
             GroupArchive former = GroupArchive.of(old.folder(), group);
-            if (Files.exists(former.path())
+            if (former.path().exists()
                     && former.isCurrent(directory)
                     && !hasGoodBackup(GroupArchive.of(current.folder(), group).path())) {
                 return false;
@@ -83,21 +80,21 @@ final class FormerArchives {
         return hasGoodBackup(current.folder());
     }
 
-    private static boolean hasGoodBackup(Path folder) throws IOException {
-        ArchiveFolder.Backup newest = Files.exists(folder)
+    private static boolean hasGoodBackup(BackupPath folder) throws IOException {
+        ArchiveFolder.Backup newest = folder.exists()
                 ? ArchiveFolder.listBackups(folder).newestBackup().orElse(null)
                 : null;
         return newest != null && newest.isIntact();
     }
 
-    private boolean hasExpired(Path archive) throws IOException {
-        Path file = archive.resolve(ENDED);
-        String text = ArchiveFiles.readText(file).strip();
+    private boolean hasExpired(BackupPath archive) throws IOException {
+        BackupPath file = archive.resolve(ENDED);
+        String text = file.readText().strip();
         long counted = text.matches("\\d{1,10}") ? Math.min(Long.parseLong(text), retention.toSeconds() + 1) : 0;
         long now = nanoTime.getAsLong();
         long nanos = Math.max(TimeUnit.SECONDS.toNanos(counted), now - endedAt.getOrDefault(file, now));
         endedAt.put(file, now - nanos);
-        ArchiveFiles.writeText(file, TimeUnit.NANOSECONDS.toSeconds(nanos) + "\n");
+        file.writeText(TimeUnit.NANOSECONDS.toSeconds(nanos) + "\n");
         return nanos > retention.toNanos();
     }
 }

@@ -3,8 +3,6 @@ package dev.huck.runtime.backup;
 import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.group.directory.GroupRecord;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
@@ -19,31 +17,27 @@ import java.util.regex.Pattern;
  * @param home the default group's folder
  * @param clusterId the group's own cluster id, which a forced configuration changes
  */
-record GroupArchive(Path home, String name, long id, long clusterId) {
+record GroupArchive(BackupPath home, String name, long id, long clusterId) {
     private static final String PARENT = "groups";
     private static final Pattern GROUP = Pattern.compile("([\\w-]+)\\.(\\d{1,18})");
     private static final Pattern CLUSTER = Pattern.compile("[0-9a-f]{16}");
     private static final Pattern REPLICA = Pattern.compile("replica-(\\d{1,18})");
 
     /** Returns the archive of a group, whether or not it exists. */
-    static GroupArchive of(Path home, GroupRecord group) {
+    static GroupArchive of(BackupPath home, GroupRecord group) {
         return new GroupArchive(home, group.name(), group.id(), group.clusterId());
     }
 
     /** Returns the default group's folder, given the folder of any group. */
-    static Path homeOf(Path archive) {
-        Path absolute = archive.toAbsolutePath().normalize();
-        Path parent = absolute.resolve("../..").normalize();
-        return parent.endsWith(PARENT)
-                        && GROUP.matcher(String.valueOf(
-                                        absolute.resolve("..").normalize().getFileName()))
-                                .matches()
-                ? parent.resolve("..").normalize()
+    static BackupPath homeOf(BackupPath archive) {
+        BackupPath group = archive.parent();
+        return group.parent().name().equals(PARENT) && GROUP.matcher(group.name()).matches()
+                ? group.parent().parent()
                 : archive;
     }
 
     /** Lists the archives within the default group's folder. */
-    static List<GroupArchive> all(Path home) throws IOException {
+    static List<GroupArchive> all(BackupPath home) throws IOException {
         List<GroupArchive> all = new ArrayList<>();
         for (MatchResult group : children(home.resolve(PARENT), GROUP)) {
             for (MatchResult cluster : children(home.resolve(PARENT).resolve(group.group()), CLUSTER)) {
@@ -57,10 +51,10 @@ record GroupArchive(Path home, String name, long id, long clusterId) {
         return all;
     }
 
-    private static List<MatchResult> children(Path folder, Pattern names) throws IOException {
+    private static List<MatchResult> children(BackupPath folder, Pattern names) throws IOException {
         List<MatchResult> found = new ArrayList<>();
-        for (Path child : Files.isDirectory(folder) ? ArchiveFiles.sorted(folder) : List.<Path>of()) {
-            Matcher name = names.matcher(String.valueOf(child.getFileName()));
+        for (BackupPath child : folder.isDirectory() ? folder.list() : List.<BackupPath>of()) {
+            Matcher name = names.matcher(child.name());
             if (name.matches()) {
                 found.add(name.toMatchResult());
             }
@@ -69,27 +63,27 @@ record GroupArchive(Path home, String name, long id, long clusterId) {
     }
 
     /** Returns the folder that is to this group what {@code --backup-dir} is to the default group. */
-    Path root() {
+    BackupPath root() {
         return home.resolve(PARENT).resolve(name + "." + id);
     }
 
-    Path path() {
+    BackupPath path() {
         return ArchiveFolder.of(root(), clusterId);
     }
 
     /** Records that a replica writes to this archive. Idempotent. */
     void addReplica(long number) throws IOException {
-        Path marker = path().resolve("replica-" + number);
-        if (Files.notExists(marker)) {
-            ArchiveFiles.write(marker, new byte[0]);
+        BackupPath marker = path().resolve("replica-" + number);
+        if (marker.notExists()) {
+            marker.write(new byte[0]);
         }
     }
 
     /** Whether a cluster's folder is that of a group other than the default group. */
-    static boolean hasReplicas(Path archive) throws IOException {
-        return Files.isDirectory(archive)
-                && ArchiveFiles.withPrefix(archive, "replica-").stream()
-                        .anyMatch(file -> REPLICA.matcher(String.valueOf(file.getFileName()))
+    static boolean hasReplicas(BackupPath archive) throws IOException {
+        return archive.isDirectory()
+                && archive.withPrefix("replica-").stream()
+                        .anyMatch(file -> REPLICA.matcher(file.name())
                                 .matches());
     }
 

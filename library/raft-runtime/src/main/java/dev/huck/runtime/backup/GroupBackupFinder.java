@@ -2,9 +2,7 @@ package dev.huck.runtime.backup;
 
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.RestorePoint;
-import dev.huck.raft.api.spi.BackupStore;
 import dev.huck.runtime.disk.IoErrors;
-import dev.huck.runtime.disk.ReadOnlyDisk;
 import dev.huck.runtime.env.Disk;
 import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.group.directory.GroupRecord;
@@ -13,8 +11,6 @@ import dev.huck.runtime.logging.EngineLogger;
 import dev.huck.runtime.snapshot.file.BackupFile;
 import dev.huck.runtime.snapshot.file.CorruptSnapshotException;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,7 +19,7 @@ import org.slf4j.Logger;
 public final class GroupBackupFinder {
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
-    private final Path folder;
+    private final BackupPath folder;
     private final GroupDirectory directory;
     private final @Nullable RestorePoint point;
     private final EndFinder ends;
@@ -52,9 +48,9 @@ public final class GroupBackupFinder {
      * @param folder the default group's archive, or a {@link BackupSet}
      * @param directory the groups of the folder's cluster at the point
      */
-    GroupBackupFinder(Path folder, GroupDirectory directory, @Nullable RestorePoint point, EndFinder ends) {
+    GroupBackupFinder(BackupPath folder, GroupDirectory directory, @Nullable RestorePoint point, EndFinder ends) {
         this.ends = ends;
-        this.folder = folder.toAbsolutePath().normalize();
+        this.folder = folder.absolute();
         this.directory = directory;
         this.point = point;
     }
@@ -65,28 +61,28 @@ public final class GroupBackupFinder {
      * @param cluster the id of that cluster, whose own subfolder is preferred
      * @throws IOException if the path has no usable backup of the group; the message says why
      */
-    public static FoundBackup find(Path path, String name, @Nullable RestorePoint point, long cluster)
+    public static FoundBackup find(BackupPath path, String name, @Nullable RestorePoint point, long cluster)
             throws IOException {
         BackupSet set = new BackupSet(path);
-        if (Files.notExists(path)) {
+        if (path.notExists()) {
             throw new IOException("this node's machine has no such file or folder");
         }
-        if (point != null && (set.exists() || !Files.isDirectory(path))) {
+        if (point != null && (set.exists() || !path.isDirectory())) {
             throw new IOException("BEFORE needs a folder that --backup-dir has written");
         }
-        if (!Files.isDirectory(path)) {
-            return new FoundBackup(verifyFile(path.toAbsolutePath().normalize()), null, 0);
+        if (!path.isDirectory()) {
+            return new FoundBackup(verifyFile(path.absolute()), null, 0);
         }
-        Path folder = path;
+        BackupPath folder = path;
         GroupDirectory directory;
         if (set.exists()) {
             directory = new BackupSource(set.fileOf(Groups.DEFAULT)).groups();
         } else {
-            Path own = History.current(path, cluster).folder();
-            ArchiveFolder home = ArchiveFolder.find(Files.isDirectory(own) ? own : path)
+            BackupPath own = History.current(path, cluster).folder();
+            ArchiveFolder home = ArchiveFolder.find(own.isDirectory() ? own : path)
                     .orElseThrow(() -> new IOException("it is not a folder of backups"));
             if (GroupArchive.hasReplicas(home.path())) {
-                return findInOwnArchive(home.path().toAbsolutePath().normalize(), point);
+                return findInOwnArchive(home.path().absolute(), point);
             }
             folder = home.path();
             History.describe(home).ifPresent(LOG::warn);
@@ -111,7 +107,7 @@ public final class GroupBackupFinder {
     }
 
     /** Restores from a folder {@code groups/NAME.ID}, which may have been copied out of the default group's folder. */
-    private static FoundBackup findInOwnArchive(Path path, @Nullable RestorePoint point) throws IOException {
+    private static FoundBackup findInOwnArchive(BackupPath path, @Nullable RestorePoint point) throws IOException {
         GroupArchive archive = GroupArchive.all(GroupArchive.homeOf(path)).stream()
                 .filter(each -> each.path().equals(path))
                 .findAny()
@@ -147,7 +143,7 @@ public final class GroupBackupFinder {
      * @param archive null if the path is not within the default group's folder
      */
     private static RestorePoint.Position endOfLostGroup(
-            Path path, @Nullable GroupArchive archive, @Nullable RestorePoint point) throws IOException {
+            BackupPath path, @Nullable GroupArchive archive, @Nullable RestorePoint point) throws IOException {
         ArchiveEnd end = archive != null && point instanceof RestorePoint.Time time ? endOfShard(archive, time) : null;
         try {
             end = end != null ? end : new ArchiveReplay(ArchiveFolder.open(path), point).findEnd();
@@ -155,7 +151,7 @@ public final class GroupBackupFinder {
             throw e.forOneGroup();
         }
         if (end.loss() != null
-                && (archive == null || Files.notExists(RestorePlan.partialFile(archive.home(), archive.name())))) {
+                && (archive == null || RestorePlan.partialFile(archive.home(), archive.name()).notExists())) {
             throw new IOException(end.loss() + ". Add the files of another node, or add BEFORE " + end.time());
         }
         String doubt = end.doubt();
@@ -185,13 +181,13 @@ public final class GroupBackupFinder {
     }
 
     /** Whether a group is restored from its archive within the default group's folder. */
-    static boolean usesArchive(Path home, GroupDirectory directory, GroupRecord group, @Nullable RestorePoint point)
+    static boolean usesArchive(BackupPath home, GroupDirectory directory, GroupRecord group, @Nullable RestorePoint point)
             throws IOException {
         GroupArchive archive = GroupArchive.of(home, group);
         return group.source() == null
                 && (group.isReady() || point == null)
                 && (archive.isCurrent(directory)
-                        || (Files.exists(archive.path()) && Files.exists(RestorePlan.partialFile(home, group.name()))));
+                        || (archive.path().exists() && RestorePlan.partialFile(home, group.name()).exists()));
     }
 
     /**
@@ -219,8 +215,8 @@ public final class GroupBackupFinder {
             problem = IoErrors.describe(e);
         }
         BackupSet set = new BackupSet(folder);
-        Path single = set.fileOf(group.name());
-        if (Files.exists(single)) {
+        BackupPath single = set.fileOf(group.name());
+        if (single.exists()) {
             if (!set.exists()) {
                 LOG.warn("restoring the group '{}' from {}, because {}", group.name(), single, problem);
             }
@@ -232,7 +228,7 @@ public final class GroupBackupFinder {
             check.accept(source);
             return source;
         }
-        if (Files.exists(folder.resolve(group.name() + ".empty"))) {
+        if (folder.resolve(group.name() + ".empty").exists()) {
             LOG.warn("the group '{}' starts without data, as requested, because {}", group.name(), problem);
             return null;
         }
@@ -247,15 +243,15 @@ public final class GroupBackupFinder {
 
     /** A group that was itself being restored has only the backup that it was to be founded from. */
     private static RestoreSource verifyPending(RestoreSource source) throws IOException {
-        if (Files.notExists(BackupStore.path(source.path()))) {
+        if (BackupPath.parse(source.path()).notExists()) {
             throw new IOException("it was being restored from " + source.path() + ", which is missing");
         }
         return source.awaiting(0);
     }
 
     /** Verifies the checksums of a single backup. */
-    static RestoreSource verifyFile(Path backup) throws IOException {
-        try (Disk.File file = ReadOnlyDisk.openFile(backup)) {
+    static RestoreSource verifyFile(BackupPath backup) throws IOException {
+        try (Disk.File file = backup.open()) {
             long index =
                     BackupFile.check(file, backup.toString()).info().position().index();
             if (BackupFile.readGroups(file, backup.toString()).isInUse()) {

@@ -1,12 +1,13 @@
 package dev.huck.runtime.backup;
 
+import java.util.List;
+import java.nio.file.Path;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Sharding;
-import dev.huck.raft.api.spi.BackupStore;
 import dev.huck.runtime.disk.FileSystemDisk;
 import dev.huck.runtime.env.Disk;
 import dev.huck.runtime.group.directory.RestoreSource;
@@ -17,8 +18,6 @@ import dev.huck.runtime.process.ProductionEnvironment;
 import dev.huck.runtime.snapshot.file.BackupFile;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -63,18 +62,18 @@ public record GroupBackupLoader(
             ShardTable shards,
             RestoreSource source,
             Supplier<? extends Machine> kind,
-            RestoreInput.Restorer<Path> result)
+            RestoreInput.Restorer<BackupPath> result)
             throws IOException {
-        Path path = locate(BackupStore.path(source.path()));
+        BackupPath path = locate(BackupPath.parse(source.path()));
         Path work = options.directory().resolve(SCRATCH_FOLDER);
         LOG.info("loading the group '{}' from {}", group, path);
         FileSystemDisk.deleteAll(work);
         try {
-            Path backup;
+            BackupPath backup;
             try (ProductionEnvironment environment = new ProductionEnvironment(
                             Options.builder().directory(work).build(), cause -> {});
                     MachineSource machines = MachineSource.open(kind, environment)) {
-                backup = Files.isDirectory(path)
+                backup = path.isDirectory()
                         ? new ArchiveReplay(ArchiveFolder.list(path), source.before())
                                 .cancelWhen(isCancelled)
                                 .checkWith(machine -> requireShard(machine, group, shards, path))
@@ -92,7 +91,7 @@ public record GroupBackupLoader(
         }
     }
 
-    private static void requireShard(Machine loaded, String group, ShardTable shards, Path path) {
+    private static void requireShard(Machine loaded, String group, ShardTable shards, BackupPath path) {
         int shard = shards.shardOf(group);
         Sharding sharding = loaded.sharding();
         if (shard >= 0 && sharding != null && !sharding.fitsShard(shard, shards.count())) {
@@ -104,20 +103,21 @@ public record GroupBackupLoader(
     }
 
     /** With {@code --expect}, each node may have the backups at its own path, which its {@code --restore} names. */
-    private Path locate(Path recorded) throws IOException {
-        Path found = recorded;
-        Path own = options.restore().orElse(null);
-        for (int from = 0; own != null && from < recorded.getNameCount() && Files.notExists(found); from++) {
-            found = own.resolve(recorded.subpath(from, recorded.getNameCount()).toString());
+    private BackupPath locate(BackupPath recorded) throws IOException {
+        BackupPath found = recorded;
+        BackupPath own = options.restore().map(BackupPath::of).orElse(null);
+        List<String> names = recorded.names();
+        for (int from = 0; own != null && from < names.size() && found.notExists(); from++) {
+            found = own.resolve(String.join("/", names.subList(from, names.size())));
         }
-        if (Files.notExists(found)) {
+        if (found.notExists()) {
             throw new IOException("this node's machine has no " + recorded + ": mount or copy the backups there");
         }
         return found;
     }
 
-    private static Path check(
-            Path backup, RestoreSource expected, MachineSource machines, Consumer<Machine> contentCheck)
+    private static BackupPath check(
+            BackupPath backup, RestoreSource expected, MachineSource machines, Consumer<Machine> contentCheck)
             throws IOException {
         BackupSource source = new BackupSource(backup);
         try (Disk.File file = source.open()) {

@@ -12,7 +12,6 @@ import dev.huck.runtime.env.ReplicaIdentity;
 import dev.huck.runtime.logging.EngineLogger;
 import dev.huck.runtime.snapshot.file.SnapshotStore;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -209,15 +208,15 @@ final class GroupBackups implements Backups {
     }
 
     private void archive(CurrentHistory history, NodeStatus status) throws IOException {
-        Path home = history.get().folder();
+        BackupPath home = history.get().folder();
         GroupArchive group =
                 replica == null ? null : new GroupArchive(home, replica.group(), replica.groupId(), cluster);
-        Path folder = group == null ? home : group.path();
+        BackupPath folder = group == null ? home : group.path();
         LogArchiver log = archiver;
         if (log != null && !log.folder().equals(folder) && status.leader().isEmpty() && !isStopped) {
             return;
         }
-        ArchiveFiles.createFolders(folder);
+        folder.createFolders();
         if (log == null || !log.folder().equals(folder)) {
             Duration segmentAge = Collections.min(
                     List.of(node.options().backupInterval(), node.options().backupRetention()));

@@ -12,8 +12,6 @@ import dev.huck.runtime.group.directory.RestoreSource;
 import dev.huck.runtime.group.directory.ShardTable;
 import dev.huck.runtime.logging.EngineLogger;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +33,7 @@ final class GroupRestorer {
 
     private final RestoreInput input;
     private final Options options;
-    private final @Nullable Path folder;
+    private final @Nullable BackupPath folder;
     private final RestoredGroupFiles files;
     private final Set<String> emptied = new TreeSet<>();
     private final Map<String, RestoreSource> sources = new TreeMap<>();
@@ -45,7 +43,7 @@ final class GroupRestorer {
      * @param folder the default group's archive, or a {@link BackupSet}; null if a single file is restored
      * @param plan null unless the folder is an archive
      */
-    GroupRestorer(RestoreInput input, @Nullable Path folder, @Nullable RestorePlan plan) {
+    GroupRestorer(RestoreInput input, @Nullable BackupPath folder, @Nullable RestorePlan plan) {
         this.plan = plan;
         this.input = input;
         this.options = input.options();
@@ -60,7 +58,7 @@ final class GroupRestorer {
      * @param backup the default group's backup
      * @throws HuckException.StartFailed if a group can't be restored
      */
-    PreparedBackup prepare(Path backup) throws IOException {
+    PreparedBackup prepare(BackupPath backup) throws IOException {
         BackupSource source = new BackupSource(backup);
         GroupDirectory old = source.groups();
         String node = options.id().orElse(input.address());
@@ -82,7 +80,7 @@ final class GroupRestorer {
                 source, old.isInUse() ? old.restoredOn(node, emptied, sources) : old, !options.restoreRelease());
     }
 
-    private void prepareGroups(Path from, GroupDirectory old, GroupDirectory restored) throws IOException {
+    private void prepareGroups(BackupPath from, GroupDirectory old, GroupDirectory restored) throws IOException {
         RestorePoint point = plan == null ? null : plan.point();
         if (point instanceof RestorePoint.Position && !old.groups().isEmpty()) {
             throw refused("its cluster had several groups, and a position belongs to one group's log: give"
@@ -91,7 +89,7 @@ final class GroupRestorer {
         for (GroupArchive archive : GroupArchive.all(from)) {
             if (point == null
                     && archive.id() >= old.nextId()
-                    && Files.notExists(RestorePlan.partialFile(from, Groups.DEFAULT))) {
+                    && RestorePlan.partialFile(from, Groups.DEFAULT).notExists()) {
                 throw refused("the archive of the group 'default' ends before the group '" + archive.name()
                         + "' was created. Add the files of another node, or move " + archive.root() + " away");
             }
@@ -147,6 +145,6 @@ final class GroupRestorer {
     }
 
     private HuckException refused(String why) {
-        return new BackupSource(options.restore().orElseThrow()).refused(why);
+        return new BackupSource(BackupPath.of(options.restore().orElseThrow())).refused(why);
     }
 }

@@ -1,6 +1,5 @@
 package dev.huck.runtime.backup;
 
-import dev.huck.raft.api.internal.StorePath;
 import dev.huck.raft.api.spi.BackupStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,10 +20,6 @@ final class GrowingObject {
     private final String key;
     /** The object's content; null once it is full. */
     private byte @Nullable [] written = new byte[0];
-
-    GrowingObject(StorePath path) {
-        this(path.store(), path.key());
-    }
 
     GrowingObject(BackupStore store, String key) {
         this.store = store;

@@ -1,8 +1,6 @@
 package dev.huck.runtime.backup;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -15,7 +13,7 @@ import java.util.regex.Pattern;
  * @param root the folder that {@code --backup-dir} names
  * @param number 0 for the first history
  */
-record History(Path root, long cluster, long number) {
+record History(BackupPath root, long cluster, long number) {
     /** Cluster ids are random, so no other cluster's folder is this near. */
     private static final long MAX_NUMBER = 1 << 20;
 
@@ -25,15 +23,15 @@ record History(Path root, long cluster, long number) {
     private static final String REASON = "REASON";
 
     /** Returns a cluster's current history, whether or not its folder exists. */
-    static History current(Path root, long cluster) throws IOException {
+    static History current(BackupPath root, long cluster) throws IOException {
         List<History> all = all(root, cluster);
         return all.isEmpty() ? new History(root, cluster, 0) : all.get(all.size() - 1);
     }
 
     /** Lists the histories of a cluster that have a folder, the oldest first. */
-    static List<History> all(Path root, long cluster) throws IOException {
+    static List<History> all(BackupPath root, long cluster) throws IOException {
         return folders(root).stream()
-                .map(folder -> Long.parseUnsignedLong(String.valueOf(folder.getFileName()), 16) - cluster)
+                .map(folder -> Long.parseUnsignedLong(folder.name(), 16) - cluster)
                 .filter(number -> number >= 0 && number < MAX_NUMBER)
                 .sorted()
                 .map(number -> new History(root, cluster, number))
@@ -41,26 +39,26 @@ record History(Path root, long cluster, long number) {
     }
 
     /** Lists the folders of all histories of all clusters. */
-    static List<Path> folders(Path root) throws IOException {
-        return !ArchiveFiles.isInStore(root) && Files.notExists(root)
+    static List<BackupPath> folders(BackupPath root) throws IOException {
+        return !root.isInStore() && root.notExists()
                 ? List.of()
-                : ArchiveFiles.sorted(root).stream()
-                        .filter(child -> FOLDER.matcher(String.valueOf(child.getFileName()))
+                : root.list().stream()
+                        .filter(child -> FOLDER.matcher(child.name())
                                         .matches()
-                                && Files.isDirectory(child))
+                                && child.isDirectory())
                         .toList();
     }
 
     /** Returns the default group's folder. */
-    Path folder() {
+    BackupPath folder() {
         return ArchiveFolder.of(root, cluster + number);
     }
 
     /** Creates the folder of the following history, unless another node has done so. */
     History beginNext(String reason) throws IOException {
         History next = new History(root, cluster, number + 1);
-        ArchiveFiles.createFolders(next.folder());
-        ArchiveFiles.writeText(next.folder().resolve(REASON), reason + "\n");
+        next.folder().createFolders();
+        next.folder().resolve(REASON).writeText(reason + "\n");
         return next;
     }
 
@@ -71,13 +69,13 @@ record History(Path root, long cluster, long number) {
 
     /** Says how the history in a default group's folder relates to those beside it; empty if it is its cluster's only one. */
     static Optional<String> describe(ArchiveFolder home) {
-        Path folder = home.path().toAbsolutePath().normalize();
+        BackupPath folder = home.path().absolute();
         try {
-            History current = current(folder.resolve("..").normalize(), home.cluster());
-            List<Path> abandoned =
+            History current = current(folder.parent(), home.cluster());
+            List<BackupPath> abandoned =
                     current.abandoned().stream().map(History::folder).toList();
             String reason =
-                    ArchiveFiles.readText(current.folder().resolve(REASON)).strip();
+                    current.folder().resolve(REASON).readText().strip();
             String why = "the cluster was rolled back" + (reason.isEmpty() ? "" : " (" + reason + ")");
             if (abandoned.contains(folder)) {
                 return Optional.of(

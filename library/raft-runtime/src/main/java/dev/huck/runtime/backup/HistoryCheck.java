@@ -5,7 +5,6 @@ import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.runtime.entry.LogEntryCodec;
 import dev.huck.runtime.snapshot.file.SnapshotStore.SnapshotInfo;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -50,7 +49,7 @@ final class HistoryCheck {
     }
 
     /** @param snapshots the node's own, which stand for the entries that it will not be given again */
-    HistoryCheck(Path folder, long cluster, List<SnapshotInfo> snapshots) throws IOException {
+    HistoryCheck(BackupPath folder, long cluster, List<SnapshotInfo> snapshots) throws IOException {
         long first = snapshots.stream()
                 .mapToLong(each -> each.position().index())
                 .min()
@@ -110,7 +109,7 @@ final class HistoryCheck {
         }
         long last = entries.get(entries.size() - 1).index();
         if (entries.get(0).index() <= end.index()) {
-            long from = ArchiveFiles.isInStore(listing().path()) ? Math.min(last, end.index()) - COMPARED_ENTRIES : 0;
+            long from = listing().path().isInStore() ? Math.min(last, end.index()) - COMPARED_ENTRIES : 0;
             ArchiveRun.readAcrossGaps(listing(), Math.max(from, entries.get(0).index()), archived -> {
                 LogEntry own = byIndex.get(archived.index());
                 if (own != null && !isSame(own, archived)) {

@@ -6,9 +6,7 @@ import dev.huck.runtime.entry.LogEntryCodec;
 import dev.huck.runtime.logging.EngineLogger;
 import dev.huck.runtime.snapshot.file.SnapshotStore.SnapshotInfo;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,7 +24,7 @@ final class LogArchiver {
 
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
-    private final Path folder;
+    private final BackupPath folder;
     private final long cluster;
     private final long writer;
     private final long maxSegmentNanos;
@@ -68,7 +66,7 @@ final class LogArchiver {
      * @param snapshots returns the group's snapshots on this node
      */
     LogArchiver(
-            Path folder,
+            BackupPath folder,
             long cluster,
             long writer,
             Duration segmentAge,
@@ -88,7 +86,7 @@ final class LogArchiver {
     }
 
     /** Returns the archiver that takes this one's place in the folder of a new history. */
-    LogArchiver continueIn(Path newFolder) {
+    LogArchiver continueIn(BackupPath newFolder) {
         LogArchiver successor =
                 new LogArchiver(newFolder, cluster, writer, Duration.ofNanos(maxSegmentNanos), queue, snapshots);
         successor.unwritten = unwritten;
@@ -97,7 +95,7 @@ final class LogArchiver {
         return successor;
     }
 
-    Path folder() {
+    BackupPath folder() {
         return folder;
     }
 
@@ -174,7 +172,7 @@ final class LogArchiver {
         try {
             return segment != null
                     && !mayHaveTail
-                    && Files.size(segment.segment().file()) > segmentBytes;
+                    && segment.segment().file().size() > segmentBytes;
         } catch (NoSuchFileException e) {
             return false;
         }
@@ -219,7 +217,7 @@ final class LogArchiver {
             mayHaveTail = true;
             append(unwritten.subList(0, count));
             mayHaveTail = false;
-            if (isRepeated && ArchiveFiles.isInStore(folder)) {
+            if (isRepeated && folder.isInStore()) {
                 segment = null; // The failed write may yet arrive, and would undo a longer one.
             }
             if (first != next && hasWritten) {

@@ -2,8 +2,6 @@ package dev.huck.runtime.backup;
 
 import dev.huck.runtime.entry.LogEntryCodec;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 
 /** The empty file {@code NEWCOMER}, which marks the subfolder of a cluster that began empty, because the first entries that show this expire. */
@@ -18,25 +16,25 @@ final class NewcomerFile {
      * forced cluster, it does not continue that data, so it must not become the current one.
      */
     static boolean isNewcomer(History history) throws IOException {
-        List<Path> own = History.all(history.root(), history.cluster()).stream()
+        List<BackupPath> own = History.all(history.root(), history.cluster()).stream()
                 .map(History::folder)
                 .toList();
-        List<Path> others = History.folders(history.root()).stream()
+        List<BackupPath> others = History.folders(history.root()).stream()
                 .filter(folder -> !own.contains(folder))
                 .toList();
         if (others.isEmpty()) {
             return false;
         }
-        if (own.stream().anyMatch(folder -> Files.exists(folder.resolve(NAME)))) {
+        if (own.stream().anyMatch(folder -> folder.resolve(NAME).exists())) {
             return true;
         }
         long birth = timeOfFirstEntry(ArchiveFolder.listUpTo(history.folder(), MAX_ENTRIES_WITHOUT_TIME));
-        for (Path other : birth == 0 ? List.<Path>of() : others) {
+        for (BackupPath other : birth == 0 ? List.<BackupPath>of() : others) {
             for (ArchiveFolder.Backup backup : ArchiveFolder.listBackups(other).backups()) {
                 if (backup.readHeaderIfIntact()
                         .filter(info -> info.stamp() < birth)
                         .isPresent()) {
-                    ArchiveFiles.writeText(history.folder().resolve(NAME), "");
+                    history.folder().resolve(NAME).writeText("");
                     return true;
                 }
             }

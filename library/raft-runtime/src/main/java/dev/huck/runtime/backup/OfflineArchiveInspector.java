@@ -14,7 +14,6 @@ import dev.huck.runtime.entry.LogEntryCodec;
 import dev.huck.runtime.entry.LoggedEntryDecoder;
 import dev.huck.runtime.snapshot.file.SnapshotStore.SnapshotInfo;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -46,7 +45,8 @@ final class OfflineArchiveInspector extends BackupInspector {
         List<DirectoryInfo.SnapshotFile> backups = new ArrayList<>();
         DirectoryInfo.Log log = scan(damages::add, gap -> {}, backups::add).log();
         return new DirectoryInfo(
-                archive.path(),
+                archive.path().toString(),
+                true,
                 Optional.empty(),
                 Optional.of(log),
                 backups,
@@ -140,7 +140,7 @@ final class OfflineArchiveInspector extends BackupInspector {
             for (ArchiveSegment segment : archive.segments()) {
                 long next = Math.max(firstNeededIndex(), summary.last + 1);
                 try {
-                    summary.bytes += Files.size(segment.file());
+                    summary.bytes += segment.file().size();
                     if (segment.first() > next) {
                         gaps.accept(next, segment.first() - 1);
                     }
@@ -166,11 +166,11 @@ final class OfflineArchiveInspector extends BackupInspector {
 
     private static Optional<SnapshotInfo> checkUnlessDeleted(
             ArchiveFolder.Backup backup, Consumer<DirectoryDamage> damages) {
-        String name = String.valueOf(backup.file().getFileName());
+        String name = backup.file().name();
         try {
             return Optional.ofNullable(check(backup.file(), name, name, damages));
         } catch (HuckException e) {
-            if (Files.notExists(backup.file())) {
+            if (backup.file().notExists()) {
                 return Optional.empty();
             }
             throw e;
@@ -179,7 +179,7 @@ final class OfflineArchiveInspector extends BackupInspector {
 
     /** Whether no backup before an entry is left. The retention deletes backups before the log that follows them. */
     private boolean hasExpired(long index) {
-        return archive.backups().stream().noneMatch(backup -> backup.index() < index && Files.exists(backup.file()));
+        return archive.backups().stream().noneMatch(backup -> backup.index() < index && backup.file().exists());
     }
 
     /** Returns the index after the oldest backup; no restore reads an earlier entry. */

@@ -6,7 +6,6 @@ import dev.huck.raft.api.DirectoryInfo;
 import dev.huck.raft.api.LoggedEntry;
 import dev.huck.runtime.cluster.Configuration;
 import dev.huck.runtime.snapshot.file.SnapshotStore.SnapshotInfo;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,9 +14,9 @@ import java.util.function.Consumer;
 
 /** Lets the offline tools inspect a backup: a single snapshot file, which has neither a node's identity nor a log. */
 final class OfflineBackupInspector extends BackupInspector {
-    private final Path file;
+    private final BackupPath file;
 
-    OfflineBackupInspector(Path file) {
+    OfflineBackupInspector(BackupPath file) {
         super(file, "is a file: only a node's directory has a log. To use a backup");
         this.file = file;
     }
@@ -28,7 +27,8 @@ final class OfflineBackupInspector extends BackupInspector {
         SnapshotInfo info = check(file, file.toString(), "backup", damages::add);
         Configuration configuration = info == null ? Configuration.EMPTY : info.configuration();
         return new DirectoryInfo(
-                file,
+                file.toString(),
+                true,
                 Optional.empty(),
                 Optional.empty(),
                 info == null ? List.of() : List.of(info.describe()),

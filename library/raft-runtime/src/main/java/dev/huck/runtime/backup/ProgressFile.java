@@ -4,7 +4,6 @@ import dev.huck.runtime.entry.Checksums;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -30,7 +29,7 @@ final class ProgressFile {
             .thenComparingLong(ArchiveProgress::lastIndex)
             .thenComparingLong(each -> each.confirmed().nanos());
 
-    private final Path home;
+    private final BackupPath home;
 
     /** Sorts before the segments, so that a copy in the order of names has the entries that its progress files promise. */
     private final String prefix;
@@ -41,18 +40,18 @@ final class ProgressFile {
     private int copy;
 
     /** Creates the file of the node with the store id {@code writer}. */
-    ProgressFile(Path home, long cluster, long writer) {
+    ProgressFile(BackupPath home, long cluster, long writer) {
         this.home = home;
         this.prefix = String.format(Locale.ROOT, "%016x+%016x.", cluster, writer);
     }
 
     /** Reads each node's latest record of each group in a folder. Files that are not intact are skipped. */
-    static List<ArchiveProgress> readAll(Path home) throws IOException {
+    static List<ArchiveProgress> readAll(BackupPath home) throws IOException {
         Map<String, ArchiveProgress> latest = new TreeMap<>();
-        List<Path> files = new ArrayList<>();
-        ArchiveFiles.visit(home, "", (name, file) -> !ArchiveFolder.isArchived(name) && files.add(file));
-        for (Path file : files) {
-            Matcher name = NAME.matcher(String.valueOf(file.getFileName()));
+        List<BackupPath> files = new ArrayList<>();
+        home.visit("", (name, file) -> !ArchiveFolder.isArchived(name) && files.add(file));
+        for (BackupPath file : files) {
+            Matcher name = NAME.matcher(file.name());
             for (ArchiveProgress each : name.matches() ? read(file) : List.<ArchiveProgress>of()) {
                 latest.merge(name.group(1) + " " + each.cluster(), each, BinaryOperator.maxBy(ORDER));
             }
@@ -60,8 +59,8 @@ final class ProgressFile {
         return List.copyOf(latest.values());
     }
 
-    private static List<ArchiveProgress> read(Path file) throws IOException {
-        byte[] bytes = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
+    private static List<ArchiveProgress> read(BackupPath file) throws IOException {
+        byte[] bytes = file.exists() ? file.readAllBytes() : new byte[0];
         List<ArchiveProgress> records = new ArrayList<>();
         if (bytes.length % RECORD_BYTES == Integer.BYTES && Checksums.hasValidTrailer(bytes)) {
             for (ByteBuffer in = ByteBuffer.wrap(bytes); in.remaining() >= RECORD_BYTES; ) {
@@ -75,7 +74,7 @@ final class ProgressFile {
         return records;
     }
 
-    private Path fileOf(int number) {
+    private BackupPath fileOf(int number) {
         return home.resolve(prefix + number + ".progress");
     }
 
@@ -103,7 +102,7 @@ final class ProgressFile {
     void removeDeleted(long homeCluster) throws IOException {
         Set<Long> existing = new HashSet<>(Set.of(homeCluster));
         GroupArchive.all(home).forEach(archive -> existing.add(archive.clusterId()));
-        hasChanged |= Files.isDirectory(home) && byCluster.keySet().retainAll(existing);
+        hasChanged |= home.isDirectory() && byCluster.keySet().retainAll(existing);
     }
 
     /** Writes the records durably, if they have changed. */
@@ -119,7 +118,7 @@ final class ProgressFile {
             out.putLong(each.cluster()).putLong(each.term()).putLong(each.lastIndex());
             out.putLong(each.confirmed().index()).putLong(each.confirmed().nanos());
         }
-        ArchiveFiles.write(fileOf(copy), Checksums.putTrailer(out.array()));
+        fileOf(copy).write(Checksums.putTrailer(out.array()));
         copy ^= 1;
         hasChanged = false;
     }

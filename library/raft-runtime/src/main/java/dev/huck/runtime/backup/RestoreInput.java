@@ -1,5 +1,6 @@
 package dev.huck.runtime.backup;
 
+import java.nio.file.Path;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Groups;
@@ -12,8 +13,6 @@ import dev.huck.runtime.disk.IoErrors;
 import dev.huck.runtime.logging.EngineLogger;
 import dev.huck.runtime.machine.MachineSource;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,10 +45,10 @@ public record RestoreInput(
      * @throws HuckException.StartFailed if the backups can't supply the requested state
      */
     public void restoreWith(Restorer<PreparedBackup> restorer) throws IOException {
-        Path path = options.restore().orElseThrow();
+        BackupPath path = BackupPath.of(options.restore().orElseThrow());
         BackupSet set = new BackupSet(path);
-        boolean isArchive = Files.isDirectory(path) && !set.exists();
-        if (!isArchive && options.restoreBefore().isPresent() && Files.exists(path)) {
+        boolean isArchive = path.isDirectory() && !set.exists();
+        if (!isArchive && options.restoreBefore().isPresent() && path.exists()) {
             throw new BackupSource(path).refused("--restore-before needs a folder that --backup-dir has written");
         }
         if (set.exists()) {
@@ -80,14 +79,14 @@ public record RestoreInput(
         }
     }
 
-    private PreparedBackup replay(Path path, Path scratch) {
+    private PreparedBackup replay(BackupPath path, Path scratch) {
         try {
             ArchiveFolder archive = ArchiveFolder.find(path)
                     .orElseThrow(() -> new IOException("it is not a file, nor a folder that --backup-dir has written"));
             History.describe(archive).ifPresent(LOG::warn);
             RestorePlan plan =
                     RestorePlan.forCluster(archive, options.restoreBefore().orElse(null));
-            Path file = new ArchiveReplay(plan.home(), endOfDefaultGroup(plan))
+            BackupPath file = new ArchiveReplay(plan.home(), endOfDefaultGroup(plan))
                     .replaceUsers(ArchivedUsers.atEndOf(plan.home())::replace)
                     .runInto(scratch.resolve("replayed"), machines, nodeCommands);
             PreparedBackup prepared = new GroupRestorer(this, archive.path(), plan).prepare(file);

@@ -9,8 +9,6 @@ import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.group.directory.GroupRecord;
 import dev.huck.runtime.logging.EngineLogger;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -85,7 +83,7 @@ final class RestorePlan {
         }
         plan.settle();
         RestorePoint.Time earlier = plan.commonEnd;
-        if (earlier != null && Files.notExists(ShardEnds.acceptanceIn(home.path()))) {
+        if (earlier != null && ShardEnds.acceptanceIn(home.path()).notExists()) {
             plan = new RestorePlan(plan.home, earlier);
             plan.settle();
             plan.warnings.add(
@@ -154,7 +152,7 @@ final class RestorePlan {
     }
 
     /** Returns the file with which an operator accepts that a group's archive is incomplete. */
-    static Path partialFile(Path home, String group) {
+    static BackupPath partialFile(BackupPath home, String group) {
         return home.resolve(group + ".partial");
     }
 
@@ -186,7 +184,7 @@ final class RestorePlan {
         shards.entrySet()
                 .removeIf(end -> !isShard(end.getKey())
                         || isIncomplete(end.getValue())
-                        || (!end.getValue().reachesPoint() && Files.exists(partialFile(home.path(), end.getKey()))));
+                        || (!end.getValue().reachesPoint() && partialFile(home.path(), end.getKey()).exists()));
         return new ShardEnds(shards, target, point != null);
     }
 
@@ -234,7 +232,7 @@ final class RestorePlan {
     }
 
     private boolean isAccepted(String group, ArchiveEnd end) {
-        return !isIncomplete(end) || Files.exists(partialFile(home.path(), group));
+        return !isIncomplete(end) || partialFile(home.path(), group).exists();
     }
 
     /**
@@ -310,7 +308,7 @@ final class RestorePlan {
                 }
             }
             cut.moveBack(ArchiveReplay.nanos(time), isEveryShardComplete);
-        } else if (Files.notExists(ShardEnds.acceptanceIn(home.path()))) {
+        } else if (ShardEnds.acceptanceIn(home.path()).notExists()) {
             ShardEnds all = shardEnds();
             // Only the latest parts can still have been on their way to the folder.
             long end = Math.max(all.completeUntil(), all.lastWrite() - UploadSchedule.PERIOD_NANOS);

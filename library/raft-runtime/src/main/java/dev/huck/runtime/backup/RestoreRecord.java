@@ -5,7 +5,6 @@ import dev.huck.raft.api.Options;
 import dev.huck.runtime.env.Disk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -18,10 +17,10 @@ public record RestoreRecord(Disk disk, Options options) {
 
     /** The relative path counts too, so that the node and its backups can be moved together. */
     private List<String> requested() {
-        Path path = options.restore().orElseThrow();
+        BackupPath path = BackupPath.of(options.restore().orElseThrow());
         return List.of(
-                path.normalize().toString(),
-                path.toAbsolutePath().normalize().toString(),
+                path.isInStore() ? path.toString() : path.local().normalize().toString(),
+                path.absolute().toString(),
                 options.restoreBefore().map(Object::toString).orElse(NO_POINT));
     }
 
@@ -58,7 +57,7 @@ public record RestoreRecord(Disk disk, Options options) {
     }
 
     HuckException alreadyHasData(String origin) {
-        return new BackupSource(options.restore().orElseThrow())
+        return new BackupSource(BackupPath.of(options.restore().orElseThrow()))
                 .refused("the directory " + options.directory() + " already has data" + origin
                         + ": omit --restore to continue with it, or choose an empty directory");
     }

@@ -1,5 +1,6 @@
 package dev.huck.runtime.backup;
 
+import java.io.InputStream;
 import dev.huck.runtime.disk.FileSystemDisk;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -22,10 +23,11 @@ public record RestoredGroupFiles(Path directory) {
     }
 
     /** Stores a copy of a backup, which is durable on return. */
-    public void add(long replica, Path backup) throws IOException {
+    public void add(long replica, BackupPath backup) throws IOException {
         ArchiveFiles.createFolders(folder());
-        try (FileChannel copy = ArchiveFiles.create(fileOf(replica))) {
-            Files.copy(backup, Channels.newOutputStream(copy));
+        try (FileChannel copy = ArchiveFiles.create(fileOf(replica));
+                InputStream in = backup.newInputStream()) {
+            in.transferTo(Channels.newOutputStream(copy));
             copy.force(true);
         }
         ArchiveFiles.syncParent(fileOf(replica));

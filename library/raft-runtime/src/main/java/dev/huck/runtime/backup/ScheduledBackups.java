@@ -15,9 +15,7 @@ import dev.huck.runtime.metrics.NodeMetrics;
 import dev.huck.runtime.process.ProcessResources;
 import dev.huck.runtime.snapshot.file.SnapshotStore;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -47,7 +45,7 @@ public final class ScheduledBackups implements Backups {
     /** The last round has the writes of a whole period, and takes several requests for each group. */
     private static final long STORE_STOP_TIMEOUT_MILLIS = 20_000;
 
-    private final Path root;
+    private final BackupPath root;
     private final Options options;
     private final ClusterAdmin admin;
     private final Supplier<GroupDirectory> directory;
@@ -76,7 +74,7 @@ public final class ScheduledBackups implements Backups {
      * @param runner of the default group
      */
     public ScheduledBackups(
-            Path root, ProcessResources host, ClusterAdmin admin, SnapshotStore snapshots, StateMachineRunner runner) {
+            BackupPath root, ProcessResources host, ClusterAdmin admin, SnapshotStore snapshots, StateMachineRunner runner) {
         this.wallNanos = host.clock()::agreedNanos;
         this.root = root;
         this.options = host.options();
@@ -175,12 +173,12 @@ public final class ScheduledBackups implements Backups {
                 .orElseGet(home::check);
     }
 
-    Path root() {
+    BackupPath root() {
         return root;
     }
 
     boolean usesStore() {
-        return ArchiveFiles.isInStore(root);
+        return root.isInStore();
     }
 
     Options options() {
@@ -219,7 +217,7 @@ public final class ScheduledBackups implements Backups {
         if (unmounted != null) {
             throw new IOException(unmounted);
         }
-        if (!usesStore() && home.hasFolder() && !Files.isDirectory(root)) {
+        if (!usesStore() && home.hasFolder() && !root.isDirectory()) {
             throw new NoSuchFileException(root.toString());
         }
     }
@@ -227,7 +225,7 @@ public final class ScheduledBackups implements Backups {
     /** The system's tables are read once for all groups. */
     private void checkMounts() {
         try {
-            BackupMounts.ofSystem(options.directory()).requireMounted(root);
+            BackupMounts.ofSystem(options.directory()).requireMounted(root.local());
             mountFailure = null;
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
             mountFailure = IoErrors.describe(e);

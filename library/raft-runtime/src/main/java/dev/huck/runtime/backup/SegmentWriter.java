@@ -1,6 +1,5 @@
 package dev.huck.runtime.backup;
 
-import dev.huck.raft.api.internal.StorePath;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.runtime.entry.OutcomeRecord;
 import java.io.IOException;
@@ -10,9 +9,12 @@ import java.util.stream.Stream;
 /** Appends to one new segment and to its outcomes, in a folder or in a store. For one thread. */
 interface SegmentWriter {
     static SegmentWriter of(ArchiveSegment segment) {
-        return segment.file() instanceof StorePath log
-                ? new InStore(segment, new GrowingObject(log), new GrowingObject((StorePath)
-                        ArchivedOutcomes.fileOf(segment)))
+        BackupPath log = segment.file();
+        return log.isInStore()
+                ? new InStore(
+                        segment,
+                        new GrowingObject(log.store(), log.key()),
+                        new GrowingObject(log.store(), ArchivedOutcomes.fileOf(segment).key()))
                 : new InFolder(segment);
     }
 

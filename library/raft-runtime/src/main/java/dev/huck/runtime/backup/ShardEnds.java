@@ -2,8 +2,6 @@ package dev.huck.runtime.backup;
 
 import dev.huck.runtime.entry.LoggedEntryDecoder;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
@@ -17,7 +15,7 @@ import java.util.Map;
  */
 record ShardEnds(Map<String, ArchiveEnd> ends, long target, boolean hasPoint) {
     /** Returns the file with which an operator accepts shards that end at different moments. */
-    static Path acceptanceIn(Path folder) {
+    static BackupPath acceptanceIn(BackupPath folder) {
         return folder.resolve("shards.partial");
     }
 
@@ -26,8 +24,8 @@ record ShardEnds(Map<String, ArchiveEnd> ends, long target, boolean hasPoint) {
      *
      * @param remedy a better way, to precede "create an empty file"; may be empty
      */
-    static void requireOneMoment(Path folder, List<String> reasons, String remedy) throws IOException {
-        if (!reasons.isEmpty() && Files.notExists(acceptanceIn(folder))) {
+    static void requireOneMoment(BackupPath folder, List<String> reasons, String remedy) throws IOException {
+        if (!reasons.isEmpty() && acceptanceIn(folder).notExists()) {
             throw new IOException("its shards would not end at one moment: " + String.join("; ", reasons)
                     + ". To go on, " + remedy + "create an empty file " + acceptanceIn(folder) + " to accept that");
         }

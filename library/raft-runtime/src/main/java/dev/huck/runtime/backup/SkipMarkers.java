@@ -1,8 +1,6 @@
 package dev.huck.runtime.backup;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -19,19 +17,19 @@ final class SkipMarkers {
     private SkipMarkers() {}
 
     /** Records that a segment begins at an index whose predecessor its writer has not archived. */
-    static void write(Path folder, long index) throws IOException {
-        if (ArchiveFiles.isInStore(folder)) {
-            ArchiveFiles.write(fileOf(folder, index), new byte[0]);
+    static void write(BackupPath folder, long index) throws IOException {
+        if (folder.isInStore()) {
+            fileOf(folder, index).write(new byte[0]);
         }
     }
 
-    private static Path fileOf(Path folder, long index) {
+    private static BackupPath fileOf(BackupPath folder, long index) {
         return folder.resolve(String.format(Locale.ROOT, "%s%019d", PREFIX, index));
     }
 
-    private static List<Long> list(Path folder) throws IOException {
-        return ArchiveFiles.withPrefix(folder, PREFIX).stream()
-                .map(file -> NAME.matcher(String.valueOf(file.getFileName())))
+    private static List<Long> list(BackupPath folder) throws IOException {
+        return folder.withPrefix(PREFIX).stream()
+                .map(file -> NAME.matcher(file.name()))
                 .filter(Matcher::matches)
                 .map(name -> Long.parseLong(name.group(1)))
                 .toList();
@@ -48,10 +46,10 @@ final class SkipMarkers {
         return missing;
     }
 
-    static void deleteUpTo(Path folder, long lastIndex) throws IOException {
+    static void deleteUpTo(BackupPath folder, long lastIndex) throws IOException {
         for (long index : list(folder)) {
             if (index <= lastIndex) {
-                Files.deleteIfExists(fileOf(folder, index));
+                fileOf(folder, index).deleteIfExists();
             }
         }
     }

@@ -5,7 +5,6 @@ import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Groups;
 import dev.huck.runtime.connection.BuiltInCommandHandler;
-import java.nio.file.Path;
 import java.util.concurrent.CompletionStage;
 
 /** {@code RAFT GROUP BACKUP}. */
@@ -14,7 +13,7 @@ public final class GroupBackupCommand {
 
     /** Writes a backup of every group to a new folder, and returns that folder. */
     public interface Writer {
-        CompletionStage<Path> start(Groups groups);
+        CompletionStage<String> start(Groups groups);
     }
 
     static void declare(Writer writer, CommandRegistry.Builder<BuiltInCommandHandler> table) {

@@ -1,10 +1,8 @@
 package dev.huck.runtime.disk;
 
-import dev.huck.raft.api.internal.StorePath;
 import dev.huck.runtime.env.Disk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
@@ -29,9 +27,6 @@ public final class ReadOnlyDisk implements Disk {
 
     /** Opens a file at any path for reading. */
     public static Disk.File openFile(Path path) throws IOException {
-        if (path instanceof StorePath) {
-            return ContentFile.of(Files.newByteChannel(path));
-        }
         return new FileSystemDisk.ChannelFile(path, FileChannel.open(path, StandardOpenOption.READ), () -> false);
     }
 

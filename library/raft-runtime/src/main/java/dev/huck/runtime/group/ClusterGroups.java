@@ -12,14 +12,12 @@ import dev.huck.raft.api.Node;
 import dev.huck.raft.api.internal.DeadlockCheckedFuture;
 import dev.huck.raft.api.internal.GroupNames;
 import dev.huck.raft.api.internal.PathNames;
-import dev.huck.raft.api.internal.StorePath;
 import dev.huck.runtime.apply.StateMachineRunner;
 import dev.huck.runtime.connection.ClientKind;
 import dev.huck.runtime.connection.ClientSession;
 import dev.huck.runtime.connection.LocalClient;
 import dev.huck.runtime.group.directory.GroupRecord;
 import dev.huck.runtime.group.routing.ChannelSubscription;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -52,10 +50,7 @@ record ClusterGroups(GroupHost host) implements Groups {
 
     @Override
     public CompletionStage<Void> restore(String name, GroupRestore restore) {
-        String refusal = restore.backup()
-                .filter(path -> !(path instanceof StorePath))
-                .map(Path::toString)
-                .map(PathNames::refusal)
+        String refusal = restore.backup().map(PathNames::refusalForBackup)
                 .orElse(null);
         return refusal == null
                 ? change(admin -> admin.restore(name, restore))

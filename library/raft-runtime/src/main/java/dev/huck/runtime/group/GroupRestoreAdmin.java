@@ -1,5 +1,6 @@
 package dev.huck.runtime.group;
 
+import dev.huck.runtime.backup.BackupPath;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.GroupRestore;
 import dev.huck.raft.api.Groups;
@@ -7,7 +8,6 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.RestorePoint;
 import dev.huck.raft.api.internal.GroupNames;
-import dev.huck.raft.api.spi.BackupStore;
 import dev.huck.runtime.backup.GroupBackupFinder;
 import dev.huck.runtime.disk.IoErrors;
 import dev.huck.runtime.group.directory.DirectoryCommands;
@@ -19,8 +19,6 @@ import dev.huck.runtime.group.directory.RestoreSource;
 import dev.huck.runtime.group.directory.ShardTable;
 import dev.huck.runtime.group.placement.DirectoryClient;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -50,7 +48,7 @@ final class GroupRestoreAdmin {
     CompletionStage<Command> plan(GroupDirectory current, String name, GroupRestore restore, List<String> responding) {
         NodeStatus status = directory.cluster().status();
         check(current, name, restore, responding, status);
-        Path backup = restore.backup().orElse(null);
+        BackupPath backup = restore.backup().map(BackupPath::of).orElse(null);
         if (backup == null) {
             GroupRecord group = GroupAdmin.existing(current, name);
             return CompletableFuture.completedFuture(change(current, group, group.id(), null, responding));
@@ -97,7 +95,7 @@ final class GroupRestoreAdmin {
     }
 
     private GroupBackupFinder.FoundBackup find(
-            Path backup, String name, ShardTable shards, @Nullable RestorePoint point, long cluster) {
+            BackupPath backup, String name, ShardTable shards, @Nullable RestorePoint point, long cluster) {
         try {
             GroupBackupFinder.FoundBackup found = GroupBackupFinder.find(backup, name, point, cluster);
             if (shards.shardOf(name) >= 0) {
@@ -108,7 +106,7 @@ final class GroupRestoreAdmin {
                 // Only the directory of groups vouches for an archive. The founder's check would come after the shard
                 // is replaced.
                 if (found.group() == null
-                        || !Files.isDirectory(BackupStore.path(found.source().path()))) {
+                        || !BackupPath.parse(found.source().path()).isDirectory()) {
                     folders.verifyShard(name, shards, found.source());
                 }
             }
@@ -121,7 +119,7 @@ final class GroupRestoreAdmin {
     private Command change(
             GroupDirectory current,
             String name,
-            Path backup,
+            BackupPath backup,
             GroupBackupFinder.FoundBackup found,
             List<String> responding) {
         GroupRecord present = current.group(name);
@@ -166,7 +164,7 @@ final class GroupRestoreAdmin {
                 new NodeChooser(current, group.name()).extend(List.of(self), candidates, group.wantedReplicas()));
     }
 
-    private static HuckException refused(String name, Path backup, String why) {
+    private static HuckException refused(String name, BackupPath backup, String why) {
         return new HuckException.Rejected("ERR the group '" + name + "' can't be restored from " + backup + ": " + why);
     }
 }

@@ -1,5 +1,6 @@
 package dev.huck.runtime.logging;
 
+import dev.huck.raft.api.internal.PathNames;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Groups;
@@ -101,7 +102,7 @@ public final class AuditLog {
      */
     public static void writeRestore(Options options, @Nullable Throwable failure) {
         String text = "--restore "
-                + Texts.withoutUrlSecrets(options.restore().orElseThrow().toString())
+                + Texts.withoutUrlSecrets(PathNames.describe(options.restore().orElseThrow()))
                 + options.restoreBefore()
                         .map(point -> " --restore-before " + point)
                         .orElse("");

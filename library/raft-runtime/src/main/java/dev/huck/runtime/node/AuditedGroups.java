@@ -1,5 +1,6 @@
 package dev.huck.runtime.node;
 
+import dev.huck.raft.api.internal.PathNames;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.GroupInfo;
@@ -41,7 +42,7 @@ record AuditedGroups(Groups groups) implements Groups {
     public CompletionStage<Void> restore(String name, GroupRestore restore) {
         List<Object> words = new ArrayList<>(List.of("RESTORE", name));
         words.addAll(
-                restore.backup().map(path -> List.of("FROM", path.toString())).orElse(List.of("EMPTY")));
+                restore.backup().map(path -> List.of("FROM", PathNames.describe(path))).orElse(List.of("EMPTY")));
         restore.point().ifPresent(point -> words.addAll(List.of("BEFORE", point.toString())));
         if (restore.replaces()) {
             words.add("REPLACE");

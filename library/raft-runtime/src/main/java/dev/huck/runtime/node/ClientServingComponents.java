@@ -1,5 +1,6 @@
 package dev.huck.runtime.node;
 
+import dev.huck.runtime.backup.BackupPath;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
@@ -279,7 +280,7 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
         if (replica == null) {
             return host.options()
                     .backupDirectory()
-                    .map(root -> new ScheduledBackups(root, host, cluster, snapshots, runner))
+                    .map(root -> new ScheduledBackups(BackupPath.of(root), host, cluster, snapshots, runner))
                     .orElse(null);
         }
         return group.groups().replica(Groups.DEFAULT).orElse(null) instanceof AbstractNode node

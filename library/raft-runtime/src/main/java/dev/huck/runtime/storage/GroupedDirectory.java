@@ -104,7 +104,8 @@ public final class GroupedDirectory implements NodeDirectory {
     public DirectoryInfo info() {
         DirectoryInfo own = home.info();
         return new DirectoryInfo(
-                own.directory(),
+                own.location(),
+                own.isBackup(),
                 own.identity(),
                 own.log(),
                 own.snapshots(),

@@ -36,9 +36,9 @@ final class ArchiveFixture {
     }
 
     Path segment(long writer, long first, long last) throws IOException {
-        ArchiveSegment segment = ArchiveFolder.segment(folder, CLUSTER, first, writer);
+        ArchiveSegment segment = ArchiveFolder.segment(BackupPath.of(folder), CLUSTER, first, writer);
         segment.append(0, entries(first, last, 1, 0));
-        return segment.file();
+        return segment.file().local();
     }
 
     Path backup(long index, Duration stamp) throws IOException {
@@ -48,14 +48,14 @@ final class ArchiveFixture {
             String name = store.save(
                             new LogPosition(index, 1), Configuration.EMPTY, stamp.toNanos(), 0, out -> out.writeLong(0))
                     .name();
-            return Files.copy(scratch.resolve(name), ArchiveFolder.backupFile(folder, CLUSTER, index));
+            return Files.copy(scratch.resolve(name), ArchiveFolder.backupFile(BackupPath.of(folder), CLUSTER, index).local());
         } finally {
             FileSystemDisk.deleteAll(scratch);
         }
     }
 
     ArchiveFolder list() throws IOException {
-        return ArchiveFolder.list(folder);
+        return ArchiveFolder.list(BackupPath.of(folder));
     }
 
     List<Long> backupIndexes() throws IOException {

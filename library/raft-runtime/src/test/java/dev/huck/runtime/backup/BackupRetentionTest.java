@@ -33,7 +33,7 @@ class BackupRetentionTest {
 
     @BeforeEach
     void createFolder() throws IOException {
-        archive = new ArchiveFixture(ArchiveFolder.of(root, CLUSTER));
+        archive = new ArchiveFixture(ArchiveFolder.of(BackupPath.of(root), CLUSTER).local());
     }
 
     private void backUpDays(int first, int last, int daysAhead) throws IOException {
@@ -62,7 +62,7 @@ class BackupRetentionTest {
         assertEquals(40, oldestAfterRetention(Duration.ZERO));
         assertFalse(Files.exists(gone));
         assertFalse(Files.exists(
-                ArchiveFolder.segment(archive.folder, CLUSTER, 31, 1).file()));
+                ArchiveFolder.segment(BackupPath.of(archive.folder), CLUSTER, 31, 1).file().local()));
         kept.forEach(file -> assertTrue(Files.exists(file), file::toString));
     }
 
@@ -84,15 +84,15 @@ class BackupRetentionTest {
     @Test
     void threeIntactBackupsAndTheirLogStayHoweverOldTheyAre() throws IOException {
         backUpDays(1, 6, 0);
-        Path damaged = archive.list().backups().get(4).file();
+        Path damaged = archive.list().backups().get(4).file().local();
         Files.write(damaged, Arrays.copyOf(Files.readAllBytes(damaged), (int) Files.size(damaged) - 1));
         assertEquals(30, oldestAfterRetention(Duration.ofDays(1_000)));
     }
 
     @Test
     void temporaryFileIsDeletedOnceItHasNotGrownForAnHour() throws IOException {
-        Path abandoned = Files.createFile(BackupRetention.temporaryFile(archive.folder, 1));
-        Path growing = Files.createFile(BackupRetention.temporaryFile(archive.folder, 2));
+        Path abandoned = Files.createFile(BackupRetention.temporaryFile(BackupPath.of(archive.folder), 1).local());
+        Path growing = Files.createFile(BackupRetention.temporaryFile(BackupPath.of(archive.folder), 2).local());
         retention.apply(archive.list(), 0, Duration.ZERO);
         assertTrue(Files.exists(abandoned));
         Files.writeString(growing, "more");
@@ -105,7 +105,7 @@ class BackupRetentionTest {
     @Test
     void abandonedHistoryStaysUntilNodesHaveRunForThePeriodAndTheCurrentOneHasABackup() throws IOException {
         backUpDays(1, 1, 0);
-        History current = History.current(root, CLUSTER).beginNext("test");
+        History current = History.current(BackupPath.of(root), CLUSTER).beginNext("test");
         for (int run = 0; run < 2; run++) {
             List<FormerArchives> nodes =
                     List.of(new FormerArchives(DAY, WEEK, () -> now), new FormerArchives(DAY, WEEK, () -> now));
@@ -115,7 +115,7 @@ class BackupRetentionTest {
                 }
             }
         }
-        Path backup = new ArchiveFixture(current.folder()).backup(5, DAY);
+        Path backup = new ArchiveFixture(current.folder().local()).backup(5, DAY);
         FormerArchives node = new FormerArchives(DAY, WEEK, () -> now);
         node.deleteExpired(current, GroupDirectory.EMPTY);
         assertEquals(List.of(10L), archive.backupIndexes());

@@ -33,7 +33,7 @@ class HistoryCheckTest {
 
     @BeforeEach
     void createArchive() throws IOException {
-        archive = new ArchiveFixture(ArchiveFolder.of(root, CLUSTER));
+        archive = new ArchiveFixture(ArchiveFolder.of(BackupPath.of(root), CLUSTER).local());
         archive.backup(20, Duration.ofSeconds(20));
         archive.segment(2, 21, 30);
     }
@@ -41,7 +41,7 @@ class HistoryCheckTest {
     private LogArchiver start(List<LogEntry> committed, SnapshotStore.SnapshotInfo... snapshots) {
         queue = new ArchiveQueue(1 << 20);
         queue.add(committed);
-        return new LogArchiver(archive.folder, CLUSTER, 1, Duration.ofDays(1), queue, () -> List.of(snapshots));
+        return new LogArchiver(BackupPath.of(archive.folder), CLUSTER, 1, Duration.ofDays(1), queue, () -> List.of(snapshots));
     }
 
     private static SnapshotStore.SnapshotInfo snapshot(long index, long second) {
@@ -105,10 +105,10 @@ class HistoryCheckTest {
 
     @Test
     void groupAddsNothingUntilTheNodesOtherGroupsAreChecked() throws IOException {
-        ProgressFile earlier = new ProgressFile(archive.folder, CLUSTER, 1);
+        ProgressFile earlier = new ProgressFile(BackupPath.of(archive.folder), CLUSTER, 1);
         List.of(CLUSTER, 99L).forEach(group -> earlier.put(new ArchiveProgress(group, 1, 1, NONE)));
         earlier.write();
-        CurrentHistory history = new CurrentHistory(root, CLUSTER, 1, () -> false);
+        CurrentHistory history = new CurrentHistory(BackupPath.of(root), CLUSTER, 1, () -> false);
         history.refresh();
         LogArchiver archiver = start(entries(31, 32, 2, 0));
         archiver.flush(32, NONE, history.mayWrite(CLUSTER, () -> Set.of(CLUSTER)));
@@ -119,11 +119,11 @@ class HistoryCheckTest {
 
     @Test
     void restoreNeverFallsBackToTheAbandonedHistory() throws IOException {
-        History next = History.current(root, CLUSTER).beginNext("test");
-        assertTrue(String.valueOf(assertThrows(IOException.class, () -> ArchiveFolder.find(root))
+        History next = History.current(BackupPath.of(root), CLUSTER).beginNext("test");
+        assertTrue(String.valueOf(assertThrows(IOException.class, () -> ArchiveFolder.find(BackupPath.of(root)))
                         .getMessage())
                 .contains("has no backup yet"));
-        new ArchiveFixture(next.folder()).backup(5, Duration.ofSeconds(99));
-        assertEquals(next.folder(), ArchiveFolder.find(root).orElseThrow().path());
+        new ArchiveFixture(next.folder().local()).backup(5, Duration.ofSeconds(99));
+        assertEquals(next.folder(), ArchiveFolder.find(BackupPath.of(root)).orElseThrow().path());
     }
 }

@@ -34,8 +34,8 @@ class LogArchiverTest {
     }
 
     private LogArchiver archiver(long writer, ArchiveQueue queue) throws IOException {
-        ArchiveFiles.createFolders(ArchiveFolder.of(root, CLUSTER));
-        return new LogArchiver(ArchiveFolder.of(root, CLUSTER), CLUSTER, writer, WEEK, queue, List::of);
+        ArchiveFiles.createFolders(ArchiveFolder.of(BackupPath.of(root), CLUSTER).local());
+        return new LogArchiver(ArchiveFolder.of(BackupPath.of(root), CLUSTER), CLUSTER, writer, WEEK, queue, List::of);
     }
 
     private static void flush(LogArchiver archiver) throws IOException {
@@ -47,12 +47,12 @@ class LogArchiverTest {
         ArchiveQueue queue = new ArchiveQueue(1 << 20);
         queue.add(entries(first, last));
         flush(archiver(writer, queue));
-        return ArchiveFolder.segment(ArchiveFolder.of(root, CLUSTER), CLUSTER, first, writer)
-                .file();
+        return ArchiveFolder.segment(ArchiveFolder.of(BackupPath.of(root), CLUSTER), CLUSTER, first, writer)
+                .file().local();
     }
 
     private ArchiveFolder list() throws IOException {
-        return ArchiveFolder.list(ArchiveFolder.of(root, CLUSTER));
+        return ArchiveFolder.list(ArchiveFolder.of(BackupPath.of(root), CLUSTER));
     }
 
     private ArchiveRun read(long from) throws IOException {
@@ -120,7 +120,7 @@ class LogArchiverTest {
     void entriesThatAnEarlierReleaseHasReplacedAfterAPowerFailureAreSkipped() throws IOException {
         archive(1, 1, 5);
         archive(2, 1, 8);
-        ArchiveFolder.segment(ArchiveFolder.of(root, CLUSTER), CLUSTER, 4, 1)
+        ArchiveFolder.segment(ArchiveFolder.of(BackupPath.of(root), CLUSTER), CLUSTER, 4, 1)
                 .append(
                         0,
                         LongStream.rangeClosed(4, 9)
@@ -138,7 +138,7 @@ class LogArchiverTest {
         LogArchiver archiver = archiver(1, queue);
         queue.add(entries(1, 2));
         flush(archiver);
-        Path folder = ArchiveFolder.of(root, CLUSTER);
+        Path folder = ArchiveFolder.of(BackupPath.of(root), CLUSTER).local();
         Path away = Files.move(folder, root.resolve("away"));
         queue.add(entries(2, 4));
         assertThrows(IOException.class, () -> flush(archiver));
@@ -157,7 +157,7 @@ class LogArchiverTest {
         LogArchiver archiver = archiver(1, queue);
         queue.add(entries(1, 1));
         flush(archiver);
-        Path folder = ArchiveFolder.of(root, CLUSTER);
+        Path folder = ArchiveFolder.of(BackupPath.of(root), CLUSTER).local();
         Path away = Files.move(folder, root.resolve("away"));
         queue.add(entries(2, 60_000));
         assertThrows(IOException.class, () -> flush(archiver));
@@ -171,8 +171,8 @@ class LogArchiverTest {
     void filesOfTwoClustersInOneFolderAreRefused() throws IOException {
         archive(1, 1, 2);
         Files.createFile(list().path()
-                .resolve(ArchiveFolder.backupFile(ArchiveFolder.of(root, 7), 7, 1)
-                        .getFileName()));
+                .resolve(ArchiveFolder.backupFile(ArchiveFolder.of(BackupPath.of(root), 7), 7, 1)
+                        .name()).local());
         assertThrows(IOException.class, this::list);
     }
 }

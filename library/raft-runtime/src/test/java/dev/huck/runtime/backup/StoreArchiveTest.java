@@ -1,5 +1,6 @@
 package dev.huck.runtime.backup;
 
+import dev.huck.raft.api.HuckException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -25,12 +26,12 @@ class StoreArchiveTest {
     Path folder;
 
     private final ArchiveQueue queue = new ArchiveQueue(1 << 24);
-    private Path store;
+    private BackupPath store;
     private LogArchiver archiver;
 
     @BeforeEach
     void open() {
-        store = BackupStore.path("file://" + folder.resolve("store"));
+        store = BackupPath.parse("file://" + folder.resolve("store"));
         archiver = new LogArchiver(store, ArchiveFixture.CLUSTER, 1, Duration.ofDays(1), queue, List::of);
     }
 
@@ -59,8 +60,8 @@ class StoreArchiveTest {
     void segmentWhoseWriteHasFailedIsNeverExtended() throws IOException {
         archive(1, 0);
         Path obstacle =
-                Files.createDirectories(ArchiveFolder.segment(folder.resolve("store"), ArchiveFixture.CLUSTER, 1, 1)
-                        .file());
+                Files.createDirectories(ArchiveFolder.segment(BackupPath.of(folder.resolve("store")), ArchiveFixture.CLUSTER, 1, 1)
+                        .file().local());
         assertThrows(IOException.class, () -> archive(1, 2));
         Files.delete(obstacle);
         archive(3, 4);
@@ -112,7 +113,7 @@ class StoreArchiveTest {
         assertEquals(UploadSchedule.PERIOD_NANOS, confirmAt(6).delay());
         assertEquals(new ConfirmedTime(5, 25 * SECOND, 0, UploadSchedule.IDLE_PERIOD_NANOS), confirmAt(25));
         assertEquals(
-                0, ConfirmedTime.of(ArchiveFolder.open(folder.resolve("store"))).delay());
+                0, ConfirmedTime.of(ArchiveFolder.open(BackupPath.of(folder.resolve("store")))).delay());
     }
 
     private static List<Integer> rounds(int seconds, UploadSchedule.Need need, boolean isFailing) {
@@ -137,5 +138,17 @@ class StoreArchiveTest {
         assertEquals(List.of(0, 10, 20, 30), rounds(40, UploadSchedule.Need.NEXT_PERIOD, false));
         assertEquals(List.of(0, 10, 20, 30), rounds(40, UploadSchedule.Need.NOW, true));
         assertEquals(List.of(0, 1, 2), rounds(3, UploadSchedule.Need.NOW, false));
+    }
+
+    @Test
+    void storeThatCannotBeAskedIsNotTakenForEmpty() throws IOException {
+        Files.createSymbolicLink(folder.resolve("loop"), folder.resolve("loop"));
+        assertThrows(HuckException.class, BackupPath.parse("file://" + folder.resolve("loop"))::exists);
+    }
+
+    @Test
+    void pathOfAUrlNamesTheSamePlace() {
+        assertEquals(store, BackupPath.of(Path.of(store.toString())));
+        assertTrue(store.isInStore());
     }
 }

@@ -6,13 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.spi.BackupStore;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -86,15 +83,6 @@ class S3StoreTest {
     }
 
     @Test
-    void unsupportedOperationIsNamed() {
-        Path path = BackupStore.path("s3://bucket/a");
-        assertEquals(
-                "a backup store's paths support only what backups need, and not move",
-                assertThrows(UnsupportedOperationException.class, () -> Files.move(path, path.resolveSibling("b")))
-                        .getMessage());
-    }
-
-    @Test
     void refusedPartAbortsTheUpload() {
         replies.add("200<InitiateMultipartUploadResult><UploadId>7</UploadId></InitiateMultipartUploadResult>");
         assertThrows(IOException.class, () -> store.write("a", 17 << 20, (at, count) -> new byte[count]));
@@ -110,12 +98,6 @@ class S3StoreTest {
     }
 
     @Test
-    void refusalIsNotTakenForAMissingFile() {
-        Path path = BackupStore.path("s3://refusing/a");
-        assertThrows(HuckException.class, () -> Files.exists(path));
-    }
-
-    @Test
     void largeObjectsStayWithinTheLimitsForParts() {
         long size = 5L << 40;
         assertTrue(S3Upload.partBytes(size) * 10_000 >= size && S3Upload.partBytes(size) <= 5L << 30);
@@ -123,7 +105,7 @@ class S3StoreTest {
 
     @Test
     void urlsAreCheckedWithoutARequest() {
-        assertEquals("s3://bucket/a/b", BackupStore.path("S3://bucket/a//b/").toString());
+        assertEquals("s3://bucket/a/b", BackupStore.locate(BackupStore.path("S3://bucket/a//b/")).orElseThrow().toString());
         for (String url :
                 List.of("s3://", "s3://host:9000/a", "s3://id:key@bucket", "s3://bucket/../a", "gs://bucket")) {
             assertThrows(IllegalArgumentException.class, () -> BackupStore.path(url), url);

@@ -1,13 +1,10 @@
 package dev.huck.raft.api.internal;
 
+import dev.huck.raft.api.spi.BackupStore;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +35,26 @@ public final class PathNames {
      */
     public static @Nullable String refusal(String path) {
         String mistake = mistake(path);
-        return mistake == null || hasData(path) ? null : mistake;
+        return mistake == null || LocalPaths.hasData(path) ? null : mistake;
+    }
+
+    /**
+     * Like {@link #refusal}, for the path of a backup, which may also name a place in a store.
+     *
+     * @param path from {@link BackupStore#path}, or any other path
+     * @return the reason, and what to write instead; null if the path may be used
+     */
+    public static @Nullable String refusalForBackup(Path path) {
+        try {
+            return BackupStore.locate(path).isPresent() ? null : refusal(path.toString());
+        } catch (IllegalArgumentException e) {
+            return e.getMessage();
+        }
+    }
+
+    /** Returns the text for a {@link BackupStore#path}: the URL, or the local path. */
+    public static String describe(Path backup) {
+        return BackupStore.locate(backup).map(Object::toString).orElseGet(backup::toString);
     }
 
     /**
@@ -49,15 +65,23 @@ public final class PathNames {
      */
     public static void check(Options options) {
         check("directory", options.directory());
-        options.backupDirectory()
-                .filter(path -> !(path instanceof StorePath))
-                .ifPresent(path -> check("backupDirectory", path));
-        options.restore().filter(path -> !(path instanceof StorePath)).ifPresent(path -> check("restore", path));
+        options.backupDirectory().ifPresent(path -> checkBackup("backupDirectory", path));
+        options.restore().ifPresent(path -> checkBackup("restore", path));
         options.tlsCert().ifPresent(path -> check("tlsCert", path));
         options.tlsKey().ifPresent(path -> check("tlsKey", path));
         options.tlsCa().ifPresent(path -> check("tlsCa", path));
         options.tlsKeystore().ifPresent(path -> check("tlsKeystore", path));
         options.tlsTruststore().ifPresent(path -> check("tlsTruststore", path));
+    }
+
+    private static void checkBackup(String option, Path path) {
+        String refusal = refusalForBackup(path);
+        if (refusal != null) {
+            throw new HuckException.StartFailed(
+                    "ERR " + option + " '" + Texts.withoutUrlSecrets(path.toString()) + "': " + refusal, null);
+        } else if (BackupStore.locate(path).isEmpty()) {
+            check(option, path);
+        }
     }
 
     private static void check(String option, Path path) {
@@ -66,10 +90,8 @@ public final class PathNames {
             return;
         }
         String shown = Texts.withoutUrlSecrets(path.toString());
-        if (!hasData(path.toString())) {
-            boolean isStore = shown.startsWith("s3:") && (option.equals("backupDirectory") || option.equals("restore"));
-            String hint = isStore ? ". For a bucket, use BackupStore.path instead of Path.of" : "";
-            throw new HuckException.StartFailed("ERR " + option + " '" + shown + "': " + mistake + hint, null);
+        if (!LocalPaths.hasData(path.toString())) {
+            throw new HuckException.StartFailed("ERR " + option + " '" + shown + "': " + mistake, null);
         }
         LoggerFactory.getLogger(PathNames.class)
                 .warn(
@@ -89,21 +111,5 @@ public final class PathNames {
                 || (WINDOWS_VARIABLE.matcher(path).find()
                         && UNENCODED_PERCENT.matcher(path).find());
         return hasVariable ? "variables are not expanded: write the full path, such as /var/lib/huck" : null;
-    }
-
-    /**
-     * Whether a path names a file, or a folder that is not empty.
-     *
-     * @param path as the user wrote it
-     * @return false also for a text that is no path
-     */
-    public static boolean hasData(String path) {
-        try (Stream<Path> files = Files.list(Path.of(path))) {
-            return files.findAny().isPresent();
-        } catch (InvalidPathException e) {
-            return false;
-        } catch (IOException e) {
-            return Files.exists(Path.of(path));
-        }
     }
 }

@@ -1,6 +1,5 @@
 package dev.huck.raft.api.spi;
 
-import dev.huck.raft.api.internal.StorePath;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -18,14 +17,39 @@ import java.util.function.Predicate;
  * secret. A store that can't be asked must never report an object as absent.
  */
 public interface BackupStore {
+
     /**
-     * Returns a path for the options and methods that name backups. Makes no request.
+     * Returns a path for the options and methods that name backups. For a URL, the path is only a name, which {@link #locate}
+     * understands. Makes no request.
      *
      * @param location a local path, or a URL such as {@code s3://bucket/prefix}
      * @throws IllegalArgumentException if the URL is malformed, or no {@link BackupStoreProvider} has its scheme
      */
     static Path path(String location) {
-        return StorePath.parse(location);
+        return BackupUrls.toPath(location);
+    }
+
+    /**
+     * Returns the place in a store that a {@link #path} names. Makes no request.
+     *
+     * @return empty for a local path
+     * @throws IllegalArgumentException if the URL is malformed
+     */
+    static Optional<Location> locate(Path path) {
+        return BackupUrls.locate(path);
+    }
+
+    /**
+     * An object or a folder in a store.
+     *
+     * @param bucketUrl the store's URL, such as {@code s3://bucket}
+     * @param key empty for the top
+     */
+    record Location(String bucketUrl, BackupStore store, String key) {
+        @Override
+        public String toString() {
+            return bucketUrl + "/" + key;
+        }
     }
 
     /**

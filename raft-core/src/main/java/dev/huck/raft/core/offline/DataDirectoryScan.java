@@ -305,7 +305,8 @@ final class DataDirectoryScan {
 
     DirectoryInfo info(Path directory, List<DirectoryDamage> found) {
         return new DirectoryInfo(
-                directory,
+                directory.toString(),
+                false,
                 Optional.ofNullable(record).map(DataDirectoryScan::identity),
                 Optional.ofNullable(backend).map(this::log),
                 snapshots.stream().map(SnapshotInfo::describe).toList(),

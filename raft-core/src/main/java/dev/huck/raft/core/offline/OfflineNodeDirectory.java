@@ -1,5 +1,7 @@
 package dev.huck.raft.core.offline;
 
+import dev.huck.runtime.backup.BackupPath;
+import java.util.Optional;
 import dev.huck.raft.api.DirectoryChange;
 import dev.huck.raft.api.DirectoryCheck;
 import dev.huck.raft.api.DirectoryDamage;
@@ -8,7 +10,6 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.LoggedEntry;
 import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.internal.StorePath;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.runtime.backup.BackupFolders;
@@ -51,17 +52,18 @@ public final class OfflineNodeDirectory implements NodeDirectory {
     /** Opens a node's directory, which no node can use until it is closed, or a backup file, or a folder of backups. */
     public static NodeDirectory open(Path directory) {
         try {
-            if (Files.isRegularFile(directory)) {
-                return BackupFolders.openFile(directory);
+            BackupPath given = BackupPath.of(directory);
+            if (given.isRegularFile()) {
+                return BackupFolders.openFile(given);
+            } else if (given.isInStore()) {
+                return Optional.ofNullable(BackupFolders.open(given))
+                        .orElseThrow(() -> new IOException(given + " has no backups"));
             }
             Path real = directory.toRealPath();
-            if (real instanceof StorePath || !isNodeDirectory(real)) {
-                NodeDirectory backups = BackupFolders.open(real);
+            if (!isNodeDirectory(real)) {
+                NodeDirectory backups = BackupFolders.open(BackupPath.of(real));
                 if (backups != null) {
                     return backups;
-                }
-                if (real instanceof StorePath) {
-                    throw new IOException(real + " has no backups");
                 }
                 Path above = real.getParent();
                 boolean within = above != null && isNodeDirectory(above);

@@ -1,5 +1,6 @@
 package dev.huck.example.clone;
 
+import dev.huck.runtime.backup.BackupPath;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -29,7 +30,6 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -67,14 +67,20 @@ class PointInTimeRestoreIT {
         return ProgramResult.of(folder, command);
     }
 
-    private static List<Path> files(Path root, String suffix) throws IOException {
-        try (Stream<Path> files = Files.walk(root)) {
-            return files.filter(file -> file.toString().endsWith(suffix))
-                    .sorted()
-                    .toList();
-        } catch (UncheckedIOException e) {
-            return files(root, suffix); // A temporary file was renamed meanwhile.
+    private static List<BackupPath> files(Path root, String suffix) throws IOException {
+        return files(BackupPath.of(root), suffix);
+    }
+
+    private static List<BackupPath> files(BackupPath folder, String suffix) throws IOException {
+        List<BackupPath> found = new ArrayList<>();
+        for (BackupPath child : folder.list()) {
+            if (child.isDirectory()) {
+                found.addAll(files(child, suffix));
+            } else if (child.name().endsWith(suffix)) {
+                found.add(child);
+            }
         }
+        return found;
     }
 
     /** Writes with commands whose effects depend on the entry's seed and time, and on blocked clients. */
@@ -146,7 +152,7 @@ class PointInTimeRestoreIT {
             Await.until(
                     "each group has a backup",
                     () -> files(backups, ".backup").stream()
-                                    .map(file -> String.valueOf(file.getParent()))
+                                    .map(file -> file.parent())
                                     .distinct()
                                     .count()
                             == (layout == Layout.ONE_GROUP
@@ -249,7 +255,7 @@ class PointInTimeRestoreIT {
         ProgramResult verified = huckLog("verify", backups);
         assertEquals(0, verified.code(), verified.toString());
         assertTrue(verified.out().startsWith("complete up to 2"), verified.out());
-        Path old = Objects.requireNonNull(files(backups, ".progress").get(0).getParent());
+        Path old = Path.of(files(backups, ".progress").get(0).parent().toString());
 
         try (ClusterProcesses cluster = layout.cluster(
                 engine,
@@ -286,17 +292,17 @@ class PointInTimeRestoreIT {
         assertRefused(old, "2101-01-01T00:00Z", "omit --restore-before to restore all of it");
 
         Set<String> withBackup = new HashSet<>();
-        for (Path backup : files(old, ".backup")) {
-            if (!withBackup.add(String.valueOf(backup.getParent()))) {
-                Files.delete(backup);
+        for (BackupPath backup : files(old, ".backup")) {
+            if (!withBackup.add(backup.parent().toString())) {
+                backup.deleteIfExists();
             }
         }
-        for (Path segment : files(old, ".log")) {
-            byte[] bytes = Files.readAllBytes(segment);
+        for (BackupPath segment : files(old, ".log")) {
+            byte[] bytes = segment.readAllBytes();
             int at = new String(bytes, StandardCharsets.ISO_8859_1).indexOf("second:lua");
             if (at >= 0) {
                 bytes[at] ^= 1;
-                Files.write(segment, bytes);
+                segment.write(bytes);
             }
         }
         assertEquals(1, huckLog("verify", old).code());
@@ -346,9 +352,9 @@ class PointInTimeRestoreIT {
             node.start().askWithRetry("SET", "restarted", "1");
             write(Layout.ONE_GROUP, node, "second:");
             node.result("RAFT", "SNAPSHOT", "NOW").orThrow();
-            List<Path> snapshots = files(node.data().resolve("snapshots"), "");
-            name = String.valueOf(snapshots.get(snapshots.size() - 1).getFileName());
-            snapshot = Files.readAllBytes(snapshots.get(snapshots.size() - 1));
+            List<BackupPath> snapshots = files(node.data().resolve("snapshots"), "");
+            name = snapshots.get(snapshots.size() - 1).name();
+            snapshot = snapshots.get(snapshots.size() - 1).readAllBytes();
             assertEquals(0, node.terminate());
         }
         assertEquals(1, files(backups, ".backup").size());
@@ -396,8 +402,8 @@ class PointInTimeRestoreIT {
             assertRefused(backups, "10", "are missing");
 
             // Opening a named pipe that has no reader hangs.
-            List<Path> segments = files(backups, ".log");
-            Path current = segments.get(segments.size() - 1);
+            List<BackupPath> segments = files(backups, ".log");
+            Path current = segments.get(segments.size() - 1).local();
             Files.delete(current);
             assertEquals(
                     0,

@@ -1,5 +1,8 @@
 package dev.huck.system.s3;
 
+import java.util.ArrayList;
+import dev.huck.raft.api.spi.BackupStore;
+import dev.huck.runtime.backup.BackupPath;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,7 +18,6 @@ import dev.huck.harness.ProgramResult;
 import dev.huck.harness.RespTestClient;
 import dev.huck.raft.api.ArchiveCoverage;
 import dev.huck.raft.api.NodeDirectory;
-import dev.huck.raft.api.internal.StorePath;
 import dev.huck.raft.testkit.cluster.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,7 +26,6 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
-import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
@@ -70,12 +71,20 @@ class S3BackupIT {
                 Stream.of(options).map(String::valueOf).toList());
     }
 
-    private List<Path> files(String suffix) throws IOException {
-        try (Stream<Path> files = Files.walk(Objects.requireNonNull(backups.getRoot()))) {
-            return files.filter(file -> file.toString().endsWith(suffix))
-                    .sorted()
-                    .toList();
+    private List<BackupPath> files(String suffix) throws IOException {
+        return files(BackupPath.of(backups).parent(), suffix);
+    }
+
+    private static List<BackupPath> files(BackupPath folder, String suffix) throws IOException {
+        List<BackupPath> found = new ArrayList<>();
+        for (BackupPath child : folder.list()) {
+            if (child.isDirectory()) {
+                found.addAll(files(child, suffix));
+            } else if (child.name().endsWith(suffix)) {
+                found.add(child);
+            }
         }
+        return found;
     }
 
     private static void awaitCheck(NodeProcess node, String text) throws Exception {
@@ -134,9 +143,9 @@ class S3BackupIT {
             assertEquals("OK", node.ask("SET", "last", "1"));
             awaitArchived();
         }
-        Path backup = files(".backup").get(0);
+        BackupPath backup = files(".backup").get(0);
         for (int i = 0; i < 1_100; i++) {
-            Files.write(backup.resolveSibling("-" + i), new byte[0]);
+            backup.resolveSibling("-" + i).write(new byte[0]);
         }
         for (String source : List.of(backups.toString(), manual)) {
             try (NodeProcess node =
@@ -183,7 +192,7 @@ class S3BackupIT {
 
     @Test
     void interruptedUploadLeavesNoObject() throws Exception {
-        StorePath object = (StorePath) backups.resolve("default.backup");
+        BackupStore.Location object = BackupStore.locate(backups.resolve("default.backup")).orElseThrow();
         assertThrows(IOException.class, () -> object.store().write(object.key(), 40 << 20, (at, count) -> {
             if (at > 20 << 20) {
                 server.kill();
@@ -257,17 +266,17 @@ class S3BackupIT {
             assertEquals("OK", node.start().askWithRetry("SET", "lost", "1"));
             awaitArchived();
             assertEquals(0, node.terminate());
-            Path abandoned = files(".backup").get(0).getParent();
+            BackupPath abandoned = files(".backup").get(0).parent();
             Files.move(node.data(), folder.resolve("lost"));
             Files.move(folder.resolve("copy"), node.data());
             node.start("--backup-interval", "1s", "--backup-retention", "3s");
-            Path first = Await.value("a new history", () -> files(".backup").stream()
-                    .filter(file -> !file.startsWith(abandoned))
+            BackupPath first = Await.value("a new history", () -> files(".backup").stream()
+                    .filter(file -> !file.parent().equals(abandoned))
                     .findFirst()
                     .orElse(null));
             Await.until("old objects are deleted", () -> {
                 node.askWithRetry("INCR", "counter");
-                return Files.notExists(first) && Files.notExists(abandoned);
+                return first.notExists() && abandoned.notExists();
             });
         }
         try (NodeProcess node = node("new", "--restore", backups)) {

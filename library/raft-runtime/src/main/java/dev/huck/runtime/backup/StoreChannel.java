@@ -1,4 +1,4 @@
-package dev.huck.raft.api.internal;
+package dev.huck.runtime.backup;
 
 import dev.huck.raft.api.spi.BackupStore;
 import java.io.EOFException;
@@ -12,14 +12,14 @@ final class StoreChannel implements SeekableByteChannel {
     private static final int FIRST_RANGE_BYTES = 128 << 10;
     private static final int RANGE_BYTES = 4 << 20;
 
-    private final StorePath path;
+    private final BackupPath path;
     private final long size;
     private byte[] range;
     private long rangeStart;
     private long position;
     private boolean isOpen = true;
 
-    StoreChannel(StorePath path) throws IOException {
+    StoreChannel(BackupPath path) throws IOException {
         BackupStore.Range first = path.store().read(path.key(), 0, FIRST_RANGE_BYTES);
         this.path = path;
         this.size = first.objectSize();
