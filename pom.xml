@@ -20,6 +20,7 @@
   <modules>
     <module>library/huck-bom</module>
     <module>raft-api</module>
+    <module>library/huck-common</module>
     <module>library/raft-runtime</module>
     <module>raft-core</module>
     <module>plugins/log-segment</module>

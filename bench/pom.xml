@@ -35,6 +35,10 @@
     </dependency>
     <dependency>
       <groupId>dev.huck</groupId>
+      <artifactId>huck-common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
       <artifactId>huck-harness</artifactId>
       <!-- Excludes the dependencies that only tests need. -->
       <exclusions>

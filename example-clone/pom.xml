@@ -34,6 +34,10 @@
     </dependency>
     <dependency>
       <groupId>dev.huck</groupId>
+      <artifactId>huck-common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
       <artifactId>huck-server</artifactId>
     </dependency>
     <dependency>

@@ -29,6 +29,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.huck</groupId>
+      <artifactId>huck-common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
       <artifactId>huck-server</artifactId>
     </dependency>
     <!-- Implements the option "discover". -->

@@ -35,6 +35,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.huck</groupId>
+      <artifactId>huck-common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
       <artifactId>bench</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -35,6 +35,10 @@
     </dependency>
     <dependency>
       <groupId>dev.huck</groupId>
+      <artifactId>huck-common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
       <artifactId>raft-runtime</artifactId>
     </dependency>
     <!-- Ratis runs without it. Programs of earlier releases get Huck's own engine through this dependency. -->

@@ -1,6 +1,7 @@
 /** Benchmarks of Huck and its parts. */
 @org.jspecify.annotations.NullMarked
 module dev.huck.bench {
+    requires dev.huck.common;
     requires dev.huck.harness;
     requires dev.huck.raft.api;
     requires static org.jspecify;

@@ -1,6 +1,7 @@
 /** Huck's example application: a small Redis clone that survives the loss of a minority of its nodes. */
 @org.jspecify.annotations.NullMarked
 module dev.huck.example.clone {
+    requires dev.huck.common;
     requires com.dynatrace.hash4j;
     requires dev.huck.raft.api;
     requires dev.huck.server;
@@ -12,5 +13,5 @@ module dev.huck.example.clone {
     requires static com.moilioncircle.redis.replicator;
     requires static info.picocli;
 
-    uses dev.huck.raft.api.spi.ScriptEngineProvider;
+    uses dev.huck.raft.api.redis.ScriptEngineProvider;
 }

@@ -6,26 +6,26 @@ module dev.huck.raft.api {
     requires org.slf4j;
 
     exports dev.huck.raft.api;
+    exports dev.huck.raft.api.admin;
+    exports dev.huck.raft.api.command;
+    exports dev.huck.raft.api.redis;
     exports dev.huck.raft.api.spi;
     exports dev.huck.raft.api.internal to
-            dev.huck.bench,
             dev.huck.client,
-            dev.huck.coordination,
-            dev.huck.discovery.mdns,
+            dev.huck.common,
             dev.huck.example.clone,
             dev.huck.json,
-            dev.huck.raft.core,
             dev.huck.raft.runtime,
             dev.huck.raft.testkit,
             dev.huck.server,
-            dev.huck.service.http,
-            dev.huck.transport.redcon;
+            dev.huck.service.http;
 
     uses dev.huck.raft.api.spi.BackupStoreProvider;
     uses dev.huck.raft.api.spi.DiscoveryProvider;
-    uses dev.huck.raft.api.spi.Engine;
+    uses dev.huck.raft.api.Node.Engine;
     uses dev.huck.raft.api.spi.LiveSetting;
     uses dev.huck.raft.api.spi.LogStoreProvider;
-    uses dev.huck.raft.api.spi.ServiceProxyFactory;
+    uses dev.huck.raft.api.Client.ProxyFactory;
     uses dev.huck.raft.api.spi.TransportProvider;
+    uses dev.huck.raft.api.spi.TransportSecurity.Factory;
 }

@@ -5,6 +5,7 @@
 @SuppressWarnings("module") // the testkit module, named in the exports, is compiled after this module
 @org.jspecify.annotations.NullMarked
 module dev.huck.raft.core {
+    requires dev.huck.common;
     requires dev.huck.raft.api;
     requires dev.huck.raft.runtime;
     requires jdk.jfr;
@@ -22,6 +23,6 @@ module dev.huck.raft.core {
     exports dev.huck.raft.core.replica.wire to
             dev.huck.raft.testkit;
 
-    provides dev.huck.raft.api.spi.Engine with
+    provides dev.huck.raft.api.Node.Engine with
             dev.huck.raft.core.node.RaftEngine;
 }

@@ -1,6 +1,7 @@
 /** RESP over Netty, for clients and peers on one port. Found by {@link java.util.ServiceLoader}; exports nothing. */
 @org.jspecify.annotations.NullMarked
 module dev.huck.transport.redcon {
+    requires dev.huck.common;
     requires dev.huck.raft.api;
     requires io.netty.buffer;
     requires io.netty.codec;

@@ -1,6 +1,7 @@
 /** A coordination service: a tree of values, locks and elections. */
 @org.jspecify.annotations.NullMarked
 module dev.huck.coordination {
+    requires dev.huck.common;
     requires com.fasterxml.jackson.core;
     requires dev.huck.server;
     requires dev.huck.service.http;

@@ -10,6 +10,6 @@ module dev.huck.script.lua {
     requires party.iroiro.luajava.lua51;
     requires gdx.jnigen.loader;
 
-    provides dev.huck.raft.api.spi.ScriptEngineProvider with
+    provides dev.huck.raft.api.redis.ScriptEngineProvider with
             dev.huck.script.lua.LuaEngineProvider;
 }

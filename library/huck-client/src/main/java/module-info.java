@@ -2,6 +2,7 @@
 @org.jspecify.annotations.NullMarked
 module dev.huck.client {
     requires transitive dev.huck.raft.api;
+    requires dev.huck.common;
     requires static org.jspecify;
     requires io.netty.common;
     requires io.netty.transport;

@@ -2,6 +2,7 @@
 @org.jspecify.annotations.NullMarked
 module dev.huck.server {
     requires transitive dev.huck.raft.api;
+    requires dev.huck.common;
     requires org.slf4j;
     requires ch.qos.logback.classic;
     requires ch.qos.logback.core;

@@ -2,6 +2,7 @@
 @org.jspecify.annotations.NullMarked
 module dev.huck.json {
     requires transitive dev.huck.raft.api;
+    requires dev.huck.common;
     requires com.fasterxml.jackson.annotation;
     requires com.fasterxml.jackson.core;
     requires com.fasterxml.jackson.databind;
@@ -20,6 +21,6 @@ module dev.huck.json {
     opens dev.huck.json to
             com.fasterxml.jackson.databind;
 
-    provides dev.huck.raft.api.spi.ServiceProxyFactory with
+    provides dev.huck.raft.api.Client.ProxyFactory with
             dev.huck.json.JsonServiceProxyFactory;
 }

@@ -2,6 +2,7 @@
 @org.jspecify.annotations.NullMarked
 module dev.huck.raft.testkit {
     requires transitive dev.huck.raft.api;
+    requires dev.huck.common;
     requires com.fasterxml.jackson.core;
     requires dev.huck.raft.core;
     requires dev.huck.raft.runtime;
@@ -12,7 +13,6 @@ module dev.huck.raft.testkit {
     requires static org.jspecify;
 
     exports dev.huck.raft.testkit.cluster;
-    exports dev.huck.raft.testkit.linear;
     exports dev.huck.raft.testkit.log;
     exports dev.huck.raft.testkit.solo;
     exports dev.huck.raft.testkit.storm;

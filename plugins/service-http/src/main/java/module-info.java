@@ -5,6 +5,7 @@
 @org.jspecify.annotations.NullMarked
 module dev.huck.service.http {
     requires transitive dev.huck.raft.api;
+    requires dev.huck.common;
     requires com.fasterxml.jackson.core;
     requires io.netty.buffer;
     requires io.netty.codec;

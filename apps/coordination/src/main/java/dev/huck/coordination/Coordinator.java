@@ -2,6 +2,7 @@ package dev.huck.coordination;
 
 import static dev.huck.raft.api.Arity.arity;
 
+import dev.huck.common.LoggedRefusals;
 import dev.huck.coordination.feature.CommandVersions;
 import dev.huck.coordination.feature.CoordinatorFeature;
 import dev.huck.coordination.lock.LockFeature;
@@ -25,7 +26,6 @@ import dev.huck.raft.api.TimeCorrection;
 import dev.huck.raft.api.UnescapedErrors;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
-import dev.huck.raft.api.internal.LoggedRefusals;
 import dev.huck.server.HuckServer;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -39,7 +39,7 @@ import java.util.UUID;
 import java.util.function.UnaryOperator;
 
 /** The state machine of the coordination service. It only combines the features: the tree and the locks. */
-public final class Coordinator implements Machine, LeaseAware, RecreationAware, UnescapedErrors, MemoryAccount {
+public final class Coordinator implements Machine, TimeCorrection.Handler, LeaseAware, RecreationAware, UnescapedErrors, MemoryAccount {
     /** The format version of the whole snapshot. Each feature's section has a format version of its own. */
     private static final int FORMAT = 1;
 

@@ -3,7 +3,7 @@ package dev.huck.bench.load;
 import dev.huck.bench.load.protocol.ErrorReplyCounter;
 import dev.huck.bench.load.protocol.LoadProtocol;
 import dev.huck.bench.load.protocol.ProtocolReplyCounter;
-import dev.huck.raft.api.internal.HostPort;
+import dev.huck.common.HostPort;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;

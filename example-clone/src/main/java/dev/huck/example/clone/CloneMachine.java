@@ -1,5 +1,8 @@
 package dev.huck.example.clone;
 
+import dev.huck.raft.api.redis.RedisCaller;
+import dev.huck.raft.api.redis.RedisHooks;
+import dev.huck.common.LoggedRefusals;
 import dev.huck.example.clone.command.blocking.PopRedelivery;
 import dev.huck.example.clone.command.dump.CommandEffects;
 import dev.huck.example.clone.command.dump.DumpRestoreCommands;
@@ -82,17 +85,15 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MemoryAccount;
 import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.ReadHandler;
-import dev.huck.raft.api.ReplicationInfo;
 import dev.huck.raft.api.Sharding;
 import dev.huck.raft.api.ShortReads;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.TimeCorrection;
 import dev.huck.raft.api.UnescapedErrors;
-import dev.huck.raft.api.VersionAware;
+import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
-import dev.huck.raft.api.internal.LoggedRefusals;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -105,7 +106,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine of the Redis clone: the keys, their values and the Redis commands that work on them. */
-public final class CloneMachine implements Machine, ShortReads, UnescapedErrors, VersionAware, MemoryAccount {
+public final class CloneMachine implements Machine, RedisHooks, ShortReads, UnescapedErrors, SchemaAware, MemoryAccount, TimeCorrection.Handler {
 
     /** A fast command takes a time in proportion to its arguments, as {@code MGET} does. */
     private static final int MAX_SHORT_READ_ARGUMENTS = 32;
@@ -200,11 +201,11 @@ public final class CloneMachine implements Machine, ShortReads, UnescapedErrors,
                     commands,
                     new SelectedDatabaseApplier(applier, database, commands, versionGate, number, command),
                     inner);
-        } else if (caller.database() == 0) {
+        } else if (RedisCaller.of(caller).database() == 0) {
             handle(applier, command);
         } else {
             handle(
-                    new SelectedDatabaseApplier(applier, database, commands, versionGate, caller.database(), null),
+                    new SelectedDatabaseApplier(applier, database, commands, versionGate, RedisCaller.of(caller).database(), null),
                     command);
         }
     }
@@ -426,11 +427,6 @@ public final class CloneMachine implements Machine, ShortReads, UnescapedErrors,
     }
 
     @Override
-    public boolean addsState(int version) {
-        return false;
-    }
-
-    @Override
     public VersionRange versions() {
         return new VersionRange(
                 1,
@@ -459,7 +455,7 @@ public final class CloneMachine implements Machine, ShortReads, UnescapedErrors,
     }
 
     @Override
-    public @Nullable ReplicationInfo replication() {
+    public RedisHooks.@Nullable ReplicationInfo replication() {
         return exports.replicationInfo();
     }
 

@@ -9,7 +9,7 @@ import dev.huck.harness.RespTestClient.ErrorReply;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.io.InputStream;

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.CommandTips;
-import dev.huck.raft.api.internal.RedisCommandNames;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -20,6 +19,7 @@ class CloneCommandTipsTest {
                 .map(CommandSpec::name)
                 .filter(name -> !name.startsWith("replication|")) // These commands are newer than the tips.
                 .collect(Collectors.toMap(name -> name, table::tips));
-        assertEquals(RedisCommandNames.TIPS, declared);
+        assertEquals(19, declared.size());
+        declared.forEach((name, tips) -> assertEquals(CommandTable.EMPTY.tips(name), tips, name));
     }
 }

@@ -2,10 +2,10 @@ package dev.huck.example.clone;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.huck.common.HashSlot;
 import dev.huck.harness.RecordedReply;
 import dev.huck.harness.RespTestClient;
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.internal.HashSlot;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,12 +3,12 @@ package dev.huck.example.clone;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.common.HostPort;
 import dev.huck.harness.Await;
 import dev.huck.harness.RespTestClient;
 import dev.huck.raft.api.Durability;
-import dev.huck.raft.api.GroupInfo;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.internal.HostPort;
+import dev.huck.raft.api.admin.GroupInfo;
 import dev.huck.raft.testkit.cluster.Ports;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;

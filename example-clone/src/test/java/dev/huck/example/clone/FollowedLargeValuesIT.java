@@ -14,8 +14,8 @@ import dev.huck.harness.RespTestClient;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.command.KeySpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -252,7 +252,7 @@ class FollowedLargeValuesIT {
         Command command = Command.of(write.words().get(0), Arrays.copyOfRange(words, 1, words.length));
         CommandSpec spec = Objects.requireNonNull(table.spec(command));
         for (KeySpec keys : spec.keySpecs()) {
-            Arrays.stream(keys.places(command)).forEach(place -> words[place + 1] = TAG + command.string(place));
+            Arrays.stream(command.keyPlaces(keys)).forEach(place -> words[place + 1] = TAG + command.string(place));
         }
         for (int i = 0; i < words.length; i++) {
             String word = words[i].toString();

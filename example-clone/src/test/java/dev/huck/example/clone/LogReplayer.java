@@ -1,18 +1,19 @@
 package dev.huck.example.clone;
 
+import dev.huck.raft.api.spi.ByteConnection;
+import dev.huck.raft.api.spi.ByteHandler;
+import java.util.function.Function;
+import dev.huck.raft.api.redis.RedisApplier;
+import dev.huck.common.StandaloneWriteContext;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.huck.harness.RecordedReply;
-import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
-import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.MissingArgumentException;
 import dev.huck.raft.api.Mutation;
-import dev.huck.raft.api.Permission;
 import dev.huck.raft.api.Query;
 import dev.huck.raft.api.ReadHandler;
 import dev.huck.raft.api.Reply;
@@ -20,6 +21,8 @@ import dev.huck.raft.api.Responder;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
+import dev.huck.raft.api.command.KeySpec;
+import dev.huck.raft.api.internal.MissingArgumentException;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -53,7 +56,7 @@ final class LogReplayer {
 
     /** Whether a node would write a command of its client to the log as it is. */
     static boolean isLoggedUnchanged(Machine router, byte[] command) {
-        EntryContext routing = new LogReplayer(router, 0).new EntryContext(new Caller() {}, 0, 0);
+        EntryContext routing = new LogReplayer(router, 0).new EntryContext(new Caller.Unknown(), 0, 0);
         try {
             router.command(routing, Command.decode(ByteBuffer.wrap(command)));
         } catch (CommandException | MissingArgumentException | IllegalStateException e) {
@@ -104,7 +107,7 @@ final class LogReplayer {
         return new String(bytes, ISO_8859_1);
     }
 
-    private final class EntryContext implements Applier, WriteContext {
+    private final class EntryContext extends StandaloneWriteContext implements RedisApplier {
         private final Caller caller;
         private final long index;
         private final long nanos;
@@ -178,10 +181,10 @@ final class LogReplayer {
         }
 
         @Override
-        public Permission permission(@Nullable String user, Command command, boolean isTried) {
+        public WriteContext.Permission permission(@Nullable String user, Command command, boolean isTried) {
             CommandSpec spec = machine.commands().spec(command);
             if (spec == null) {
-                return Permission.UNKNOWN_COMMAND;
+                return WriteContext.Permission.UNKNOWN_COMMAND;
             }
             if (user != null && isTried) { // The engine decides by the command's categories and keys.
                 effects.add("categories " + new TreeSet<>(spec.allCategories()));
@@ -190,10 +193,10 @@ final class LogReplayer {
                     if (access.contains("update")) {
                         access.removeAll(Set.of("RW", "OW")); // Either way, the command needs permission to write.
                     }
-                    effects.add("keys " + access + Arrays.toString(keys.places(command)));
+                    effects.add("keys " + access + Arrays.toString(command.keyPlaces(keys)));
                 }
             }
-            return Permission.GRANTED;
+            return WriteContext.Permission.GRANTED;
         }
 
         @Override
@@ -274,5 +277,15 @@ final class LogReplayer {
         public RandomGenerator random() {
             return random;
         }
+
+    @Override
+    public void readHere(ReadHandler handler, Command command) {
+        read(handler, command);
+    }
+
+    @Override
+    public void takeOver(Function<ByteConnection, ByteHandler> opener) {
+        throw new IllegalStateException("allowed only while a command is being routed");
+    }
     }
 }

@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.huck.example.clone.command.memory.HeapSizeProposer;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.ReplicatedSettings;
-import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.Arity;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -290,7 +290,7 @@ class MemoryGuardTest {
         node.send("config-set", ReplicatedSettings.HEAP_SIZE, logged);
         int[] now = {0};
         List<Integer> proposed = new ArrayList<>();
-        Caller caller = new Caller() {
+        Caller caller = new Caller.Unknown() {
             @Override
             public void propose(Command write) {
                 proposed.add(now[0]);

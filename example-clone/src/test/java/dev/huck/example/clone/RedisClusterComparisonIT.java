@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.common.HashSlot;
 import dev.huck.example.clone.command.script.ReplicatedScriptCache;
 import dev.huck.example.clone.command.support.ShardRules;
 import dev.huck.harness.RequiredPrograms;
@@ -11,8 +12,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.KeySpec;
-import dev.huck.raft.api.internal.HashSlot;
+import dev.huck.raft.api.command.KeySpec;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -149,7 +149,7 @@ class RedisClusterComparisonIT {
         Set<Integer> keys = new TreeSet<>();
         if (spec != null && spec.arity().accepts(command.count())) {
             for (KeySpec where : spec.keySpecs()) {
-                IntStream.of(where.places(command)).forEach(keys::add);
+                IntStream.of(command.keyPlaces(where)).forEach(keys::add);
             }
         }
         for (int place : keys) {
@@ -170,7 +170,7 @@ class RedisClusterComparisonIT {
         return command.name().startsWith("sort")
                 ? !Collections.disjoint(ReplyComparison.words(command), List.of("BY", "GET"))
                 : command.name().matches("z.*store|.*mpop|z(diff|inter|union).*|sintercard|msetex")
-                        && spec.keySpecs().stream().anyMatch(keys -> keys.places(command).length == 0);
+                        && spec.keySpecs().stream().anyMatch(keys -> command.keyPlaces(keys).length == 0);
     }
 
     private Command nextCommandForAllMasters() {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.common.HostPort;
 import dev.huck.harness.Await;
 import dev.huck.harness.BackgroundProgram;
 import dev.huck.harness.ReferenceRedisServer;
@@ -11,7 +12,6 @@ import dev.huck.harness.RequiredPrograms;
 import dev.huck.harness.RespTestClient;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.Redirect;
-import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,10 +1,10 @@
 package dev.huck.example.clone;
 
+import dev.huck.common.HashSlot;
 import dev.huck.harness.Await;
 import dev.huck.harness.ProcessStarter;
 import dev.huck.harness.RedisProcess;
 import dev.huck.harness.RespTestClient;
-import dev.huck.raft.api.internal.HashSlot;
 import dev.huck.raft.testkit.cluster.Ports;
 import java.io.IOException;
 import java.nio.file.Path;

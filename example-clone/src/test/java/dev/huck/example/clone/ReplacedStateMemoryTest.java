@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.common.HostPort;
 import dev.huck.harness.Await;
 import dev.huck.harness.RespTestClient;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.lang.ref.WeakReference;

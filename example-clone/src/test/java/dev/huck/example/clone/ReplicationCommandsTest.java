@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.common.HostPort;
 import dev.huck.example.clone.store.ReplicatedSettings;
 import dev.huck.harness.Await;
 import dev.huck.harness.RespTestClient;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.util.ArrayList;

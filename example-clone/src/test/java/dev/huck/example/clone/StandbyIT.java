@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.common.HostPort;
 import dev.huck.harness.Await;
 import dev.huck.harness.BackgroundProgram;
 import dev.huck.harness.ReferenceRedisServer;
@@ -14,7 +15,6 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.Health;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,24 +1,32 @@
 package dev.huck.example.clone;
 
+import dev.huck.raft.api.redis.RedisHooks;
+import dev.huck.raft.api.spi.ByteConnection;
+import dev.huck.raft.api.spi.ByteHandler;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import dev.huck.raft.api.redis.RedisApplier;
+import dev.huck.raft.api.redis.RedisCaller;
+import dev.huck.raft.api.redis.RedisReadContext;
+import dev.huck.common.StandaloneWriteContext;
 import dev.huck.example.clone.command.support.NumericArguments;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.harness.RecordedReply;
-import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.MissingArgumentException;
 import dev.huck.raft.api.Mutation;
 import dev.huck.raft.api.Query;
-import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.ReadHandler;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Responder;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.VersionAware;
+import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
+import dev.huck.raft.api.internal.MissingArgumentException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -86,7 +94,7 @@ final class SynchronousTestNode implements TestCommandSender {
     /** Sets the command version that all members support. */
     void version(int inUse) {
         version = inUse;
-        machine.capability(VersionAware.class).ifPresent(aware -> aware.setVersionInUse(inUse, ""));
+        machine.capability(SchemaAware.class).ifPresent(aware -> aware.setVersionInUse(inUse, ""));
     }
 
     /** Sends the write that must precede the last reply. */
@@ -217,7 +225,7 @@ final class SynchronousTestNode implements TestCommandSender {
     }
 
     /** A client connection, with the state that the state machine attaches to it. */
-    final class TestClient implements Caller, TestCommandSender {
+    final class TestClient extends Caller.Unknown implements RedisCaller, TestCommandSender {
         private @Nullable Object attachment;
         private int database;
 
@@ -253,7 +261,7 @@ final class SynchronousTestNode implements TestCommandSender {
 
         RecordedReply ask(Command command) {
             RecordedReply reply = new RecordedReply();
-            if (command.name().equals("select") && command.count() == 1 && !machine.takes(this, command)) {
+            if (command.name().equals("select") && command.count() == 1 && !RedisHooks.of(machine).takes(this, command)) {
                 try {
                     database = NumericArguments.database(command, 0); // On a real node the transport handles SELECT.
                 } catch (CommandException e) {
@@ -291,13 +299,28 @@ final class SynchronousTestNode implements TestCommandSender {
             command.encode(entry);
             return append(entry.array());
         }
+
+    @Override
+    public boolean isAtShardPort() {
+        return false;
+    }
+
+    @Override
+    public CompletionStage<Result> info(List<String> sections) {
+        return CompletableFuture.completedFuture(new Result.Error("ERR INFO needs a client's connection"));
+    }
+
+    @Override
+    public boolean holds(long bytes) {
+        return true;
+    }
     }
 
     /**
      * The context for a read. It hides the {@code WriteContext} interface, so that the read is not mistaken for a
      * write.
      */
-    private final class ReadOnlyContext implements ReadContext {
+    private final class ReadOnlyContext implements RedisReadContext {
         private final CommandPass pass;
 
         ReadOnlyContext(CommandPass pass) {
@@ -328,9 +351,27 @@ final class SynchronousTestNode implements TestCommandSender {
         public void propose(Duration delay, Supplier<Command> write) {
             proposed.add(write);
         }
+
+    @Override
+    public long appliedNanos() {
+        return nanos();
     }
 
-    private final class CommandPass implements Applier, WriteContext {
+    @Override
+    public long leadNanos() {
+        return 0;
+    }
+
+    @Override
+    public void countLookup(boolean isHit) {}
+
+    @Override
+    public boolean isNoTouch() {
+        return false;
+    }
+    }
+
+    private final class CommandPass extends StandaloneWriteContext implements RedisApplier {
         private final RecordedReply reply;
         private final Caller caller;
         private final LoggedCommand entry;
@@ -516,5 +557,15 @@ final class SynchronousTestNode implements TestCommandSender {
         public RandomGenerator random() {
             return random;
         }
+
+    @Override
+    public void readHere(ReadHandler handler, Command command) {
+        read(handler, command);
+    }
+
+    @Override
+    public void takeOver(Function<ByteConnection, ByteHandler> opener) {
+        throw new IllegalStateException("allowed only while a command is being routed");
+    }
     }
 }

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.harness.Await;
 import dev.huck.raft.api.Node;
-import dev.huck.raft.api.NodeProblem;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.admin.NodeProblem;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.time.Duration;
 import java.time.Instant;

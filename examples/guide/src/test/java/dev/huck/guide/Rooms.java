@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /** A state machine for meeting rooms. A client that finds a room occupied can block until it is free. */
-class Rooms implements Machine {
+class Rooms implements Machine, TimeCorrection.Handler {
     /** The replicated time until which each room is occupied, in nanoseconds. */
     private final Map<String, Long> taken = new TreeMap<>();
 

@@ -1,8 +1,8 @@
 package dev.huck.client;
 
+import dev.huck.common.FeedReads;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.internal.FeedReads;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;

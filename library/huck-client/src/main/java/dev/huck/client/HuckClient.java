@@ -1,5 +1,8 @@
 package dev.huck.client;
 
+import dev.huck.common.DeadlockCheckedFuture;
+import dev.huck.common.KeyStoreFile;
+import dev.huck.common.SslContexts;
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Answer.Outcome;
 import dev.huck.raft.api.Client;
@@ -9,9 +12,6 @@ import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.internal.DeadlockCheckedFuture;
-import dev.huck.raft.api.internal.KeyStoreFile;
-import dev.huck.raft.api.internal.SslContexts;
 import dev.huck.raft.api.internal.Timeouts;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;

@@ -1,6 +1,6 @@
 package dev.huck.client;
 
-import dev.huck.raft.api.internal.HostPort;
+import dev.huck.common.HostPort;
 import io.lettuce.core.RedisURI;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.common.KeyStoreFile;
+import dev.huck.common.SslContexts;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.internal.KeyStoreFile;
-import dev.huck.raft.api.internal.SslContexts;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import io.lettuce.core.SslOptions;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package dev.huck.client;
 
+import dev.huck.raft.api.Node;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -12,7 +13,6 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.ExactlyOnceClient;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.Read;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Write;
@@ -142,7 +142,7 @@ class GroupClientTest {
     void clientsProxiesAndListenersGoOnInAGroupThatIsCreatedAgain() throws Exception {
         create("again");
         BlockingQueue<String> messages = new LinkedBlockingQueue<>();
-        Runnable stopListening = groups(1).listen("again", "added", new MessageListener() {
+        Runnable stopListening = groups(1).listen("again", "added", new Node.MessageListener() {
             @Override
             public void received(byte[] message) {
                 messages.add(new String(message, StandardCharsets.UTF_8));

@@ -1,15 +1,15 @@
 package dev.huck.server;
 
-import dev.huck.raft.api.spi.BackupStore;
+import dev.huck.raft.api.Node;
+import dev.huck.common.HostPort;
+import dev.huck.common.KeyStoreFile;
+import dev.huck.common.PathNames;
+import dev.huck.common.Pem;
+import dev.huck.common.TlsFiles;
+import dev.huck.common.TransportCheck;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.internal.HostPort;
-import dev.huck.raft.api.internal.KeyStoreFile;
-import dev.huck.raft.api.internal.PathNames;
-import dev.huck.raft.api.internal.Pem;
-import dev.huck.raft.api.internal.TlsFiles;
-import dev.huck.raft.api.internal.TransportCheck;
-import dev.huck.raft.api.spi.Providers;
+import dev.huck.raft.api.spi.BackupStore;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -74,7 +74,7 @@ final class ConfigChecker {
         }
         asUsageError(() -> {
             PathNames.check(options);
-            Providers.engine(options.engine(), directory).check(options);
+            Node.Engine.choose(options.engine(), directory).check(options);
         });
     }
 

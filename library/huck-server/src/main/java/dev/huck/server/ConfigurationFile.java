@@ -1,6 +1,6 @@
 package dev.huck.server;
 
-import dev.huck.raft.api.internal.Texts;
+import dev.huck.common.Texts;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

@@ -5,7 +5,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.util.Arrays;
 
 /** The main class of {@code bin/huck-server}, which runs a state machine or a program from a jar on the class path. */
-public final class Main {
+final class Main {
     private Main() {}
 
     /**

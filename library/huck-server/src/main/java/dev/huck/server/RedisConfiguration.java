@@ -1,16 +1,16 @@
 package dev.huck.server;
 
-import dev.huck.raft.api.internal.LocalPaths;
+import dev.huck.raft.api.Node;
+import dev.huck.raft.api.redis.RedisHooks;
+import dev.huck.common.Exposure;
+import dev.huck.common.HostPort;
+import dev.huck.common.PathNames;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.internal.Exposure;
-import dev.huck.raft.api.internal.HostPort;
-import dev.huck.raft.api.internal.PathNames;
-import dev.huck.raft.api.spi.Engine;
-import dev.huck.raft.api.spi.Providers;
+import dev.huck.raft.api.internal.LocalPaths;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -99,7 +99,7 @@ final class RedisConfiguration {
     }
 
     static boolean hasNodeData(Path directory) {
-        return Providers.all(Engine.class).stream().anyMatch(engine -> engine.existsIn(directory));
+        return Node.Engine.anyExistsIn(directory);
     }
 
     private void take(String key, Consumer<RedisDirective> handler) {
@@ -270,13 +270,13 @@ final class RedisConfiguration {
         }
         Machine machine = machines.get();
         take("databases", line -> {
-            if (number(line) > machine.databases()) {
-                throw line.invalid("this server has " + machine.databases() + "; use prefixes in the keys for more");
+            if (number(line) > RedisHooks.of(machine).databases()) {
+                throw line.invalid("this server has " + RedisHooks.of(machine).databases() + "; use prefixes in the keys for more");
             }
             ignored.add(line.name());
         });
         for (String key : List.copyOf(pending.keySet())) {
-            if (machine.settings().containsKey(key)) {
+            if (RedisHooks.of(machine).settings().containsKey(key)) {
                 take(key, line -> replicated.add(validated(line, machine)));
             }
         }

@@ -3,11 +3,10 @@ package dev.huck.server;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Node;
-import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.Role;
-import dev.huck.raft.api.Voting;
-import dev.huck.raft.api.spi.Engine;
+import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.Role;
+import dev.huck.raft.api.admin.Voting;
 import dev.huck.raft.api.spi.LogStoreProvider;
 import dev.huck.raft.api.spi.Providers;
 import java.io.PrintStream;
@@ -232,7 +231,7 @@ final class ServerRunner {
     }
 
     private static boolean hasData(Options options) {
-        return Providers.all(Engine.class).stream().anyMatch(engine -> engine.existsIn(options.directory()));
+        return Node.Engine.anyExistsIn(options.directory());
     }
 
     /**

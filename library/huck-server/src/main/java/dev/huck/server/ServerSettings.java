@@ -1,12 +1,12 @@
 package dev.huck.server;
 
+import dev.huck.common.HostPort;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Redirect;
-import dev.huck.raft.api.RestorePoint;
-import dev.huck.raft.api.internal.HostPort;
+import dev.huck.raft.api.admin.RestorePoint;
 import dev.huck.raft.api.spi.LogStoreProvider;
 import dev.huck.raft.api.spi.Providers;
 import dev.huck.raft.api.spi.TransportProvider;

@@ -1,8 +1,8 @@
 package dev.huck.server;
 
-import dev.huck.raft.api.internal.HostPort;
-import dev.huck.raft.api.internal.PathNames;
-import dev.huck.raft.api.internal.Texts;
+import dev.huck.common.HostPort;
+import dev.huck.common.PathNames;
+import dev.huck.common.Texts;
 import dev.huck.raft.api.spi.BackupStore;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

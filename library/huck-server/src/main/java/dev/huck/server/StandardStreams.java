@@ -1,6 +1,6 @@
 package dev.huck.server;
 
-import dev.huck.raft.api.internal.DroppedLogLines;
+import dev.huck.common.DroppedLogLines;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,8 +1,8 @@
 package dev.huck.server;
 
 import dev.huck.raft.api.Node;
-import dev.huck.raft.api.NodeStatus;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.Role;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package dev.huck.spring;
 
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.RestorePoint;
+import dev.huck.raft.api.admin.RestorePoint;
 import dev.huck.raft.api.spi.BackupStore;
 import java.lang.reflect.Method;
 import java.nio.file.Path;

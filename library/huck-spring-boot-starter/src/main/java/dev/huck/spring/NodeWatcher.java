@@ -3,8 +3,6 @@ package dev.huck.spring;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.spi.Engine;
-import dev.huck.raft.api.spi.Providers;
 import java.nio.file.Path;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
@@ -70,6 +68,6 @@ final class NodeWatcher implements ApplicationListener<ContextRefreshedEvent> {
     }
 
     static boolean hasData(Path directory) {
-        return Providers.all(Engine.class).stream().anyMatch(engine -> engine.existsIn(directory));
+        return Node.Engine.anyExistsIn(directory);
     }
 }

@@ -1,9 +1,9 @@
 package dev.huck.spring;
 
-import dev.huck.raft.api.GroupInfo;
 import dev.huck.raft.api.Health;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.admin.GroupInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package dev.huck.spring;
 import dev.huck.client.HuckClient;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Node;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;

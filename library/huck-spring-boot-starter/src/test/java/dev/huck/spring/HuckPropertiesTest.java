@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.huck.harness.RepositoryPaths;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.RestorePoint;
+import dev.huck.raft.api.admin.RestorePoint;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;

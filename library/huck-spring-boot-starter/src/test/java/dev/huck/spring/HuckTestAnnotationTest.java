@@ -7,7 +7,7 @@ import dev.huck.harness.Await;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.LeaderTask;
 import dev.huck.raft.api.Node;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;

@@ -17,7 +17,7 @@ import dev.huck.raft.api.Health;
 import dev.huck.raft.api.LeaderTask;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.testkit.cluster.Ports;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;

@@ -1,5 +1,6 @@
 package dev.huck.json;
 
+import dev.huck.raft.api.redis.RedisApplier;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
@@ -197,9 +198,9 @@ public final class Commands<S> {
      *     state
      * @return this
      */
-    public Commands<S> takeover(String syntax, CommandTable.ConnectionHandler handler) {
+    public Commands<S> takeover(String syntax, RedisApplier.ConnectionHandler handler) {
         CommandSpec spec = CommandSpec.parse(syntax);
-        table.takeover(spec.name(), spec.arity(), handler, help(spec));
+        table.takeover(spec.name(), spec.arity(), RedisApplier.takingOver(handler), help(spec));
         return this;
     }
 

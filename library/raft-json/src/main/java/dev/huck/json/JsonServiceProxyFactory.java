@@ -3,7 +3,6 @@ package dev.huck.json;
 import com.fasterxml.jackson.core.JsonParser;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.spi.ServiceProxyFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
@@ -13,7 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the proxies for services that {@link Machines#of} serves. Applications call {@link Client#as(Class)}. */
-public final class JsonServiceProxyFactory implements ServiceProxyFactory {
+public final class JsonServiceProxyFactory implements Client.ProxyFactory {
     /** Creates the factory, for {@link java.util.ServiceLoader}. */
     public JsonServiceProxyFactory() {}
 

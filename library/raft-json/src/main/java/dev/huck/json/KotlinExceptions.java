@@ -1,8 +1,8 @@
 package dev.huck.json;
 
+import dev.huck.common.RewordedException;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.WriteContext;
-import dev.huck.raft.api.internal.RewordedException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;

@@ -1,7 +1,7 @@
 package dev.huck.json;
 
+import dev.huck.common.RewordedException;
 import dev.huck.raft.api.CommandException;
-import dev.huck.raft.api.internal.RewordedException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Arrays;

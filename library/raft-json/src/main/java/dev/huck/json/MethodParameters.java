@@ -1,11 +1,11 @@
 package dev.huck.json;
 
 import com.fasterxml.jackson.databind.JavaType;
+import dev.huck.common.RewordedException;
 import dev.huck.json.ServiceSchema.Part;
-import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
-import dev.huck.raft.api.internal.RewordedException;
+import dev.huck.raft.api.Arity;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;

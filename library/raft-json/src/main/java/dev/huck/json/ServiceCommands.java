@@ -1,7 +1,7 @@
 package dev.huck.json;
 
+import dev.huck.common.RewordedException;
 import dev.huck.raft.api.Applier;
-import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -10,7 +10,7 @@ import dev.huck.raft.api.ReadHandler;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
-import dev.huck.raft.api.internal.RewordedException;
+import dev.huck.raft.api.Arity;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -24,16 +24,14 @@ final class ServiceCommands {
 
     private final ServiceInterface service;
     private final ServiceExecutor executor;
-    private final SchemaUse schemaUse;
     private final CommandTable table;
     private final WriteHandler writer = this::run;
     /** 0 until the node has applied a configuration. */
     private volatile int protocol;
 
-    ServiceCommands(ServiceInterface service, ServiceExecutor executor, SchemaUse schemaUse) {
+    ServiceCommands(ServiceInterface service, ServiceExecutor executor) {
         this.service = service;
         this.executor = executor;
-        this.schemaUse = schemaUse;
         table = buildTable();
     }
 
@@ -144,7 +142,6 @@ final class ServiceCommands {
             return;
         }
         ServiceMethod method = require(found, envelope, command);
-        schemaUse.warnIfUnused();
         // Reading the arguments here, and not in the handler, makes the node stop if that fails.
         Object[] arguments = method.readLogged(envelope.call(), version);
         applier.write((context, same, reply) -> executor.write(method, envelope, arguments, context, reply), command);

@@ -1,5 +1,9 @@
 package dev.huck.json;
 
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.common.MachineWrappers;
+import java.util.Map;
+import dev.huck.raft.api.MemoryAccount;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
@@ -12,12 +16,9 @@ import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.RecreationAware;
 import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.TimeCorrection;
-import dev.huck.raft.api.TimerOutcomes;
-import dev.huck.raft.api.VersionAware;
+import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
-import dev.huck.raft.api.internal.CommandTableSource;
-import dev.huck.raft.api.internal.ProtocolAware;
 import java.io.IOException;
 import java.lang.reflect.AnnotatedElement;
 import java.util.Arrays;
@@ -31,10 +32,8 @@ abstract class ServiceMachine
         implements Machine,
                 SchemaAware,
                 DroppedTickHandler,
-                TimerOutcomes,
-                VersionAware,
-                ProtocolAware,
-                CommandTableSource {
+                TimeCorrection.Handler,
+                MemoryAccount {
     final ServiceExecutor executor;
 
     private final ServiceInterface service;
@@ -45,7 +44,6 @@ abstract class ServiceMachine
     private final CommandTable commandsWithKeys;
 
     private final VersionRange versions;
-    private final SchemaUse schemaUse;
     /** Null until it is needed, because a node creates several machines of which it asks only one. */
     private volatile @Nullable String schema;
 
@@ -55,8 +53,8 @@ abstract class ServiceMachine
         this.service = service;
         this.implementation = implementation;
         executor = new ServiceExecutor(service, implementation);
-        schemaUse = SchemaUse.of(implementation.getClass());
-        dispatcher = new ServiceCommands(service, executor, schemaUse);
+        MachineWrappers.requireVisible(this);
+        dispatcher = new ServiceCommands(service, executor);
         commands = dispatcher.table().withOwner(this);
         commandsWithKeys = dispatcher.buildTable("may_grow").withOwner(this);
         int newest = Math.max(service.newestVersion(), SnapshottableServiceMachine.since(implementation.getClass()));
@@ -94,9 +92,6 @@ abstract class ServiceMachine
 
     @Override
     public final <T> Optional<T> capability(Class<T> type) {
-        if (type == SchemaAware.class) {
-            schemaUse.onRequested();
-        }
         if (type == RecreationAware.class) {
             return afterBackup().map(write -> type.cast((RecreationAware) () -> write));
         }
@@ -105,7 +100,6 @@ abstract class ServiceMachine
 
     @Override
     public final String schema() {
-        schemaUse.onRequested();
         String known = schema;
         if (known == null) {
             known = ServiceSchema.of(service, implementation.getClass(), versions.newest())
@@ -189,6 +183,18 @@ abstract class ServiceMachine
     }
 
     @Override
+    public final Map<String, Long> memoryByKind() {
+        return Map.of();
+    }
+
+    /** The node does not see the flags of this table behind a wrapper that has its own. */
+    @Override
+    public final boolean freesMemory(Command write) {
+        CommandSpec spec = commands().spec(CallEnvelope.of(write).call());
+        return spec != null && spec.flags().contains("frees_memory");
+    }
+
+    @Override
     public final VersionRange versions() {
         return versions;
     }
@@ -219,7 +225,7 @@ abstract class ServiceMachine
     }
 
     @Override
-    public final List<Outcome> outcomesOfLastTick() {
+    public final List<TimerOutcome> outcomesOfLastTick() {
         return executor.timers().outcomesOfLastTick();
     }
 

@@ -1,12 +1,12 @@
 package dev.huck.json;
 
+import dev.huck.raft.api.SchemaAware;
 import com.fasterxml.jackson.databind.JavaType;
 import dev.huck.json.TimerQueue.Timer;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.StateChecksum;
-import dev.huck.raft.api.TimerOutcomes;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
 import java.io.IOException;
@@ -37,7 +37,7 @@ final class ServiceTimers {
     private static final Instant END_OF_TIME = Instant.EPOCH.plusNanos(Long.MAX_VALUE);
 
     private final ServiceInterface service;
-    private final List<TimerOutcomes.Outcome> outcomes = new ArrayList<>();
+    private final List<SchemaAware.TimerOutcome> outcomes = new ArrayList<>();
     private final Map<JavaType, StatePath> hashedPaths = new HashMap<>();
     private TimerQueue queue = new TimerQueue();
     /** False beside released builds, whose limit makes {@code schedule} throw in the middle of a write. */
@@ -168,7 +168,7 @@ final class ServiceTimers {
             }
             queue.remove(timer.id());
             String error = run(timer, context, methods);
-            outcomes.add(new TimerOutcomes.Outcome(timer.command(), error, error == null ? resultHash : 0));
+            outcomes.add(new SchemaAware.TimerOutcome(timer.command(), error, error == null ? resultHash : 0));
         }
     }
 
@@ -177,8 +177,8 @@ final class ServiceTimers {
     }
 
     /** Returns each outcome only once, because a wrapper may have ticks that it does not pass on. */
-    List<TimerOutcomes.Outcome> outcomesOfLastTick() {
-        List<TimerOutcomes.Outcome> ofTick = List.copyOf(outcomes);
+    List<SchemaAware.TimerOutcome> outcomesOfLastTick() {
+        List<SchemaAware.TimerOutcome> ofTick = List.copyOf(outcomes);
         outcomes.clear();
         return ofTick;
     }

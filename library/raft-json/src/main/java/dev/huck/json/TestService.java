@@ -1,10 +1,10 @@
 package dev.huck.json;
 
+import dev.huck.common.StandaloneWriteContext;
+import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
-import dev.huck.raft.api.TimerOutcomes;
-import dev.huck.raft.api.WriteContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationHandler;
@@ -141,7 +141,7 @@ public final class TestService<T> {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        for (TimerOutcomes.Outcome outcome : machine.outcomesOfLastTick()) {
+        for (SchemaAware.TimerOutcome outcome : machine.outcomesOfLastTick()) {
             if (outcome.error() != null) {
                 throw new AssertionError(
                         "a timer's call of '" + outcome.command().name() + "' has failed: " + outcome.error());
@@ -206,7 +206,7 @@ public final class TestService<T> {
         return method.fromResult(reply.toResult());
     }
 
-    private final class Context implements WriteContext {
+    private final class Context extends StandaloneWriteContext {
         @Override
         public long index() {
             return index;

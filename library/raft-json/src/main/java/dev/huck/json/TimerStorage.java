@@ -2,7 +2,6 @@ package dev.huck.json;
 
 import dev.huck.raft.api.CommitPoint;
 import dev.huck.raft.api.Snapshot;
-import dev.huck.raft.api.internal.SnapshotWithTimers;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
@@ -99,7 +98,7 @@ final class TimerStorage {
         if (data.isDisabled()) {
             return data;
         }
-        return new SnapshotWithTimers() {
+        return new Snapshot() {
             @Override
             public void writeTo(DataOutput out) throws IOException {
                 header.writeTo(out);

@@ -14,7 +14,7 @@ import dev.huck.raft.api.Read;
 import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.Since;
 import dev.huck.raft.api.StateChecksum;
-import dev.huck.raft.api.VersionAware;
+import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.Write;
 import dev.huck.raft.testkit.cluster.TestCluster;
@@ -145,7 +145,7 @@ class AddedFieldsTest {
 
     private static Machine inVersion(int version, Till till) {
         Machine machine = Machines.of(Till.class, till);
-        ((VersionAware) machine).setVersionInUse(version, schema(new Old()));
+        ((SchemaAware) machine).setVersionInUse(version, schema(new Old()));
         return machine;
     }
 
@@ -233,7 +233,7 @@ class AddedFieldsTest {
         assertEquals(
                 List.of(9L),
                 restored.stock.values().stream().map(stock -> stock.left).toList());
-        assertFalse(((VersionAware) machine).addsState(2));
+        assertFalse(((SchemaAware) machine).addsState(2));
     }
 
     private static String schema(Till till) {
@@ -306,7 +306,7 @@ class AddedFieldsTest {
         for (String recorded : List.of(now.toJson(), ofFourthRelease, "")) {
             Till till = new ReleasedWithVersion();
             Machine machine = Machines.of(Till.class, till);
-            VersionAware aware = (VersionAware) machine;
+            SchemaAware aware = (SchemaAware) machine;
             aware.setVersionInUse(1, recorded);
             till.sell("tea");
             Till restored = new ReleasedWithVersion();
@@ -322,7 +322,7 @@ class AddedFieldsTest {
         ServiceSchema old = ServiceSchema.parse(schema(new Old()));
         New till = new New();
         Machine machine = Machines.of(Till.class, till);
-        ((VersionAware) machine)
+        ((SchemaAware) machine)
                 .setVersionInUse(
                         1,
                         new ServiceSchema(1, old.writes(), old.types(), old.stateFields(), null, null, 0, 0).toJson());

@@ -4,12 +4,12 @@ import static dev.huck.json.ServiceDriver.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.huck.common.RewordedException;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommitPoint;
 import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.Write;
-import dev.huck.raft.api.internal.RewordedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

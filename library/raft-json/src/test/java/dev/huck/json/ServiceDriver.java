@@ -1,5 +1,6 @@
 package dev.huck.json;
 
+import dev.huck.common.StandaloneWriteContext;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,7 +11,6 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.StateChecksum;
-import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -27,7 +27,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.function.Executable;
 
 /** Applies logged commands to a typed service, with the time, the version and the peer protocol that a test chooses. */
-final class ServiceDriver implements WriteContext {
+final class ServiceDriver extends StandaloneWriteContext {
     final ServiceMachine machine;
     final List<String> events = new ArrayList<>();
     long nanos;

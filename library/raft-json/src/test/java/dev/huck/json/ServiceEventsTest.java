@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.common.RewordedException;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Emits;
 import dev.huck.raft.api.Formerly;
 import dev.huck.raft.api.Since;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.Write;
-import dev.huck.raft.api.internal.RewordedException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -14,7 +14,7 @@ import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Node;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import dev.huck.raft.testkit.cluster.TestGroup;
 import java.io.IOException;

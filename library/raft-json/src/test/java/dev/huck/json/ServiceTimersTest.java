@@ -1,5 +1,6 @@
 package dev.huck.json;
 
+import dev.huck.common.StandaloneWriteContext;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -18,7 +19,6 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Since;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.Write;
-import dev.huck.raft.api.WriteContext;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -45,7 +45,25 @@ class ServiceTimersTest {
     private static final long MILLI = 1_000_000;
     private static final CommitPoint POINT = CommitPoint.of(7, new byte[] {1, 2, 3});
 
-    private record Context(long nanos, int version) implements WriteContext {
+    private static final class Context extends StandaloneWriteContext {
+        private final long nanos;
+        private final int version;
+
+        Context(long nanos, int version) {
+            this.nanos = nanos;
+            this.version = version;
+        }
+
+        @Override
+        public long nanos() {
+            return nanos;
+        }
+
+        @Override
+        public int version() {
+            return version;
+        }
+
         @Override
         public long index() {
             return 1;

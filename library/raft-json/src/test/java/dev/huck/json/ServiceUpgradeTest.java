@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.common.RewordedException;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
@@ -15,12 +16,11 @@ import dev.huck.raft.api.Read;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.Since;
-import dev.huck.raft.api.VersionAware;
+import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.Write;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
-import dev.huck.raft.api.internal.RewordedException;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -198,8 +198,8 @@ class ServiceUpgradeTest {
     @Test
     void twoProgramsWithDifferentAdditionsRefuseThemAlike() throws IOException {
         Machine fixedNode = Machines.of(ServiceHeldUpgradeTest.Fixed.class, new ServiceHeldUpgradeTest.FixedShop());
-        ((VersionAware) newNode).setVersionInUse(1, "");
-        ((VersionAware) fixedNode).setVersionInUse(1, "");
+        ((SchemaAware) newNode).setVersionInUse(1, "");
+        ((SchemaAware) fixedNode).setVersionInUse(1, "");
         for (Command command : List.of(
                 Command.of("clear"),
                 Command.of("ban", "tea"),
@@ -216,10 +216,10 @@ class ServiceUpgradeTest {
         String recorded = ((SchemaAware) oldNode).schema();
         Machine other = Machines.of(ServiceHeldUpgradeTest.Counter.class, new ServiceHeldUpgradeTest.Count());
         SchemaAware described = (SchemaAware) other;
-        ((VersionAware) other).setVersionInUse(1, recorded);
+        ((SchemaAware) other).setVersionInUse(1, recorded);
         assertTrue(described.isUnknownAddition(Command.of("ban", "tea"), recorded));
         assertFalse(described.isUnknownAddition(place(PLAIN), recorded));
-        ((VersionAware) other).setVersionInUse(2, recorded);
+        ((SchemaAware) other).setVersionInUse(2, recorded);
         assertFalse(described.isUnknownAddition(Command.of("ban", "tea"), recorded));
     }
 

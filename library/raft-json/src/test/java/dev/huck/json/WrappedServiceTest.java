@@ -13,13 +13,11 @@ import dev.huck.raft.api.ForwardingMachine;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Node;
-import dev.huck.raft.api.NodeProblem;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Read;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.Snapshot;
-import dev.huck.raft.api.TimerOutcomes;
 import dev.huck.raft.api.Write;
 import dev.huck.raft.api.WriteContext;
 import java.io.DataInput;
@@ -35,8 +33,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("ci")
 @Timeout(60)
@@ -106,8 +102,8 @@ class WrappedServiceTest {
         }
     }
 
-    /** A wrapper as it was written before there was {@link Machine#capability}. */
-    private record HandWritten(Machine inner) implements Machine {
+    /** A wrapper that does not pass on {@link Machine#capability}. */
+    private record HandWritten(Machine inner, CommandTable commands) implements Machine {
         @Override
         public void command(Applier applier, Command command) {
             inner.command(applier, command);
@@ -124,11 +120,6 @@ class WrappedServiceTest {
         }
 
         @Override
-        public CommandTable commands() {
-            return inner.commands();
-        }
-
-        @Override
         public long nextTick(long leadNanos) {
             return inner.nextTick(leadNanos);
         }
@@ -139,19 +130,9 @@ class WrappedServiceTest {
         }
     }
 
-    enum Wrapping {
-        FORWARDING,
-        HAND_WRITTEN,
-        BOTH;
-
-        /** Returns a program that always replays its log, because it takes no snapshot when it stops. */
-        Machine wrap(Machine service) {
-            return switch (this) {
-                case FORWARDING -> new Forwarding(replaying(service));
-                case HAND_WRITTEN -> new HandWritten(service);
-                case BOTH -> new Forwarding(new HandWritten(new Forwarding(service)));
-            };
-        }
+    /** Returns a program that always replays its log, because it takes no snapshot when it stops. */
+    private static Machine wrap(Machine service) {
+        return new Forwarding(replaying(service));
     }
 
     private static Machine replaying(Machine service) {
@@ -205,44 +186,36 @@ class WrappedServiceTest {
         assertTrue(message.contains(reason), message);
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void swappedParametersAndChangedTimersAreRefusedBehindAWrapper(Wrapping wrapping) {
-        payAndRemind(() -> wrapping.wrap(payments(false)), true);
-        assertRefused(() -> wrapping.wrap(Machines.of(SwappedPayments.class, new Ledger())), "pay");
-        assertRefused(() -> wrapping.wrap(payments(true)), "no address");
+    @Test
+    void swappedParametersAndChangedTimersAreRefusedBehindAWrapper() {
+        payAndRemind(() -> wrap(payments(false)), true);
+        assertRefused(() -> wrap(Machines.of(SwappedPayments.class, new Ledger())), "pay");
+        assertRefused(() -> wrap(payments(true)), "no address");
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void onlyAWrapperThatHidesCapabilitiesIsAProblemInTheStatus(Wrapping wrapping) {
-        try (Node node = open(() -> wrapping.wrap(payments(false)))) {
-            awaitRecordedSchema();
-            List<String> problems = node.clusterHealth().toCompletableFuture().join().problems().stream()
-                    .filter(problem -> problem.kind() == NodeProblem.Kind.WRAPPER)
-                    .map(NodeProblem::description)
-                    .toList();
-            assertEquals(wrapping == Wrapping.FORWARDING ? 0 : 1, problems.size(), problems.toString());
-            problems.forEach(problem -> assertTrue(
-                    problem.contains("DroppedTickHandler") && problem.contains("extend ForwardingMachine"), problem));
-        }
+    @Test
+    void wrapperThatHidesItsMachineIsRefused() {
+        Machine service = payments(false);
+        String advice = "let the wrapper extend ForwardingMachine";
+        assertRefused(() -> new HandWritten(service, service.commands()), advice);
+        assertRefused(() -> new Forwarding(new HandWritten(new Forwarding(service), service.commands())), advice);
+        assertRefused(() -> new HandWritten(payments(false), CommandTable.EMPTY), advice);
     }
 
-    /** The first program looks to this engine as any wrapper has looked to the released ones. */
-    @ParameterizedTest
-    @EnumSource
-    void timerThatHasFailedUnseenDoesNotStopTheReplay(Wrapping wrapping) {
+    /** The first program looks to this engine as any wrapper has looked to those before 1.0. */
+    @Test
+    void timerThatHasFailedUnseenDoesNotStopTheReplay() {
         payAndRemind(
                 () -> new Forwarding(replaying(payments(true))) {
                     @Override
                     public <T> Optional<T> capability(Class<T> type) {
-                        return type == SchemaAware.class || type == TimerOutcomes.class
+                        return type == SchemaAware.class
                                 ? Optional.empty()
                                 : super.capability(type);
                     }
                 },
                 false);
-        try (Node node = open(() -> wrapping.wrap(payments(true)));
+        try (Node node = open(() -> wrap(payments(true)));
                 Client client = node.client()) {
             assertEquals(List.of("1>2", "reminded"), client.as(Payments.class).all());
         }

@@ -1,10 +1,7 @@
 package dev.huck.raft.api;
 
-import dev.huck.raft.api.spi.ByteConnection;
-import dev.huck.raft.api.spi.ByteHandler;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Receives the functions with which a {@link Machine} handles a command, and thereby learns whether the command is a
@@ -59,18 +56,6 @@ public interface Applier {
     void read(ReadHandler handler, Command command);
 
     /**
-     * Like {@link #read(ReadHandler, Command)}, but always at {@link Consistency#HIGH} and on the client's own node,
-     * regardless of the connection's read options. The handler may record the state that it saw in the connection's
-     * {@linkplain Caller#attach attachment}: later replies to this client never reflect an older state.
-     *
-     * @param handler runs on the state machine's thread
-     * @param command passed to the handler
-     */
-    default void readHere(ReadHandler handler, Command command) {
-        read(handler, command);
-    }
-
-    /**
      * Replies without accessing replicated data. The reply is sent in order with the other replies on the connection.
      *
      * @param respond writes the reply
@@ -85,9 +70,7 @@ public interface Applier {
      * @param handler runs on every node, in log order, on the state machine's thread
      * @param command passed to the handler
      */
-    default void writeOrWait(WriteHandler handler, Command command) {
-        write(handler, command);
-    }
+    void writeOrWait(WriteHandler handler, Command command);
 
     /**
      * Replaces this command by another, as if the client had sent the other command: for example, one that names the
@@ -95,40 +78,24 @@ public interface Applier {
      *
      * @param other the replacement, which is passed to {@link Machine#command} next
      */
-    default void replace(Command other) {
-        throw new IllegalStateException("allowed only while a command is being routed");
-    }
+    void replace(Command other);
 
     /**
      * Replaces this command by one that {@code work} computes. The work runs once, on the client's node and on a worker
      * thread, so it may call other services, read the clock or draw random numbers. Put its results into the arguments
      * of the command that it returns. The returned command has the client's user, database and read options, but not
-     * the client's {@linkplain Caller#attachment attachment}, which belongs to another thread. Allowed only while the
+     * the client's transaction, which belongs to another thread. Allowed only while the
      * command is being routed.
      *
      * @param work returns a command for {@link Machine#command}. It may throw a {@link CommandException} to reject the
      *     original command
      */
-    default void prepare(Callable<Command> work) {
-        throw new IllegalStateException("allowed only while a command is being routed");
-    }
-
-    /**
-     * Hands the client's connection over to a handler for another protocol, once the earlier commands are answered.
-     * This command gets no reply. Allowed only while the command is being routed.
-     *
-     * @param opener receives the connection and returns its handler
-     */
-    default void takeOver(Function<ByteConnection, ByteHandler> opener) {
-        throw new IllegalStateException("allowed only while a command is being routed");
-    }
+    void prepare(Callable<Command> work);
 
     /**
      * Returns the client that sent the command.
      *
      * @return the client while the command is being routed; {@link Caller#NONE} while it is being applied
      */
-    default Caller caller() {
-        return Caller.NONE;
-    }
+    Caller caller();
 }

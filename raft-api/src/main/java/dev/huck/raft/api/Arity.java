@@ -1,5 +1,6 @@
 package dev.huck.raft.api;
 
+import dev.huck.raft.api.command.CommandArgument;
 import java.util.List;
 
 /**

@@ -1,8 +1,5 @@
 package dev.huck.raft.api;
 
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,112 +9,50 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Caller {
     /** The absence of a caller, which is what a command sees while it is applied from the log. */
-    Caller NONE = new Caller() {};
-
-    /**
-     * An {@linkplain #attachment attachment} that holds a client's transaction. The node shows it in {@code CLIENT LIST}
-     * and {@code INFO}, and counts a queued command only when it {@linkplain WriteContext#ranInTransaction runs}. The
-     * methods may be called from any thread, and may return outdated values there.
-     */
-    interface Transaction {
-        /**
-         * The number of queued commands.
-         *
-         * @return the number; -1 before {@code MULTI}
-         */
-        int queuedCommands();
-
-        /**
-         * The number of watched keys.
-         *
-         * @return the number
-         */
-        int watchedKeys();
-    }
+    Caller NONE = new Unknown();
 
     /**
      * The client's address.
      *
      * @return host:port, or another text for logs; empty if unknown
      */
-    default String remote() {
-        return "";
-    }
+    String remote();
 
     /**
      * The name that the client has set for its connection, as with {@code CLIENT SETNAME}.
      *
      * @return the name; empty for none
      */
-    default String name() {
-        return "";
-    }
+    String name();
 
     /**
      * The user as which the client is authenticated.
      *
      * @return the user's name; {@code default} for a client that has not logged in, and for a {@link Node#client}
      */
-    default String user() {
-        return "default";
-    }
+    String user();
 
     /**
      * The version of RESP that the client has negotiated.
      *
      * @return 2 or 3
      */
-    default int protocol() {
-        return 2;
-    }
+    int protocol();
 
     /**
-     * The group to which the client has sent the command. A {@linkplain Applier#takeOver takeover} needs it, because its
+     * The group to which the client has sent the command. A takeover of the connection needs it, because its
      * handler runs on the client's node, which may have no replica of the group.
      *
      * @return the group's name
      */
-    default String group() {
-        return Groups.DEFAULT;
-    }
-
-    /**
-     * Whether the client has reached this shard through the shard's own port, and so takes it for a master of a Redis Cluster.
-     *
-     * @return false at any other port, and if the port's node has no replica of the shard
-     */
-    default boolean isAtShardPort() {
-        return false;
-    }
-
-    /**
-     * The database that the client has chosen with {@code SELECT}. A write command must carry the database number in
-     * its arguments; see {@link Applier#replace}.
-     *
-     * @return from 0 to one less than {@link Machine#databases}
-     */
-    default int database() {
-        return 0;
-    }
-
-    /**
-     * Whether the client is subscribed to a channel or a pattern, according to the commands answered so far. A
-     * subscribed client can send state machine commands only if it uses RESP3.
-     *
-     * @return true if the client receives published messages
-     */
-    default boolean subscribes() {
-        return false;
-    }
+    String group();
 
     /**
      * The index of the last log entry that this node has applied.
      *
      * @return the log index
      */
-    default long appliedIndex() {
-        return 0;
-    }
+    long appliedIndex();
 
     /**
      * The version of the state machine's commands that the cluster uses, as far as this node knows. See
@@ -125,9 +60,7 @@ public interface Caller {
      *
      * @return the version; 0 if the node does not know it yet, as just after startup
      */
-    default int version() {
-        return 0;
-    }
+    int version();
 
     /**
      * Checks whether the client is permitted to run a command. The node checks only the commands that a client sends,
@@ -136,9 +69,7 @@ public interface Caller {
      * @param command the command
      * @return the error message; null if the client may run the command
      */
-    default @Nullable String refusal(Command command) {
-        return null;
-    }
+    @Nullable String refusal(Command command);
 
     /**
      * The name of the client's user, if that user's permissions are restricted. Use it for a command whose nested
@@ -151,9 +82,7 @@ public interface Caller {
      *
      * @return the text, with one character for each of its bytes; null if the client has all permissions
      */
-    default @Nullable String limitedUser() {
-        return null;
-    }
+    @Nullable String limitedUser();
 
     /**
      * Whether the client's user may read and write all keys. The node checks only the keys that a command names, so a
@@ -161,9 +90,7 @@ public interface Caller {
      *
      * @return false if ACL key patterns restrict the user
      */
-    default boolean mayUseAllKeys() {
-        return true;
-    }
+    boolean mayUseAllKeys();
 
     /**
      * Whether the client's user could still run a command if that command also reached all keys with a prefix. Unlike
@@ -173,9 +100,7 @@ public interface Caller {
      * @param prefix the prefix, as in {@link CommandSpec#keyPrefixes(java.util.function.Function)}
      * @return false if the user's rules for that command leave out a key with the prefix
      */
-    default boolean mayUseAllKeys(Command command, String prefix) {
-        return true;
-    }
+    boolean mayUseAllKeys(Command command, String prefix);
 
     /**
      * Submits a write on the state machine's behalf, to replicate a fact that only this node knows, such as the size of
@@ -184,48 +109,69 @@ public interface Caller {
      *
      * @param write the write command; passed to {@link Machine#command} before this method returns
      */
-    default void propose(Command write) {}
+    void propose(Command write);
 
-    /**
-     * Runs {@code INFO} on the client's node, so that a state machine can put the text into a command for the log. May
-     * be called during a {@linkplain Applier#prepare preparation}. The client's permissions are not checked.
-     *
-     * @param sections the arguments of {@code INFO}
-     * @return completed with the node's reply; by default with an error
-     */
-    default CompletionStage<Result> info(List<String> sections) {
-        return CompletableFuture.completedFuture(new Result.Error("ERR INFO needs a client's connection"));
-    }
+    /** A caller of whom nothing is known, and who has all permissions. */
+    class Unknown implements Caller {
+        /** Creates a caller that is not {@link #NONE}. */
+        public Unknown() {}
 
-    /**
-     * The object that the state machine has attached to this connection, such as the queued commands of a transaction.
-     * The attachment is dropped when the client disconnects or resets its connection.
-     *
-     * @return the object last attached; null if there is none
-     */
-    default @Nullable Object attachment() {
-        return null;
-    }
+        @Override
+        public String remote() {
+            return "";
+        }
 
-    /**
-     * Replaces the {@linkplain #attachment attachment}.
-     *
-     * @param value the new attachment; null removes the attachment
-     */
-    default void attach(@Nullable Object value) {
-        throw new IllegalStateException("allowed only while a command is being routed");
-    }
+        @Override
+        public String name() {
+            return "";
+        }
 
-    /**
-     * Declares how much memory the {@linkplain #attachment attachment} uses. The attachments of all clients together
-     * may use half of the node's memory budget, which leaves the rest for commands in progress. The amount is counted
-     * until null is attached or the client disconnects.
-     *
-     * @param bytes the attachment's size, which replaces the size declared before
-     * @return false if that size would exceed the limit: then the previous size still counts, and the state machine
-     *     should not enlarge the attachment
-     */
-    default boolean holds(long bytes) {
-        return true;
+        @Override
+        public String user() {
+            return "default";
+        }
+
+        @Override
+        public int protocol() {
+            return 2;
+        }
+
+        @Override
+        public String group() {
+            return Groups.DEFAULT;
+        }
+
+        @Override
+        public long appliedIndex() {
+            return 0;
+        }
+
+        @Override
+        public int version() {
+            return 0;
+        }
+
+        @Override
+        public @Nullable String refusal(Command command) {
+            return null;
+        }
+
+        @Override
+        public @Nullable String limitedUser() {
+            return null;
+        }
+
+        @Override
+        public boolean mayUseAllKeys() {
+            return true;
+        }
+
+        @Override
+        public boolean mayUseAllKeys(Command command, String prefix) {
+            return true;
+        }
+
+        @Override
+        public void propose(Command write) {}
     }
 }

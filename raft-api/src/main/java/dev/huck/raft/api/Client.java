@@ -1,5 +1,6 @@
 package dev.huck.raft.api;
 
+import java.util.function.Function;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
@@ -158,4 +159,29 @@ public interface Client extends AutoCloseable {
     /** Closes the connection. Pending commands whose outcome is not known complete with {@code UNKNOWN}. */
     @Override
     void close();
+
+    /** Creates the proxies of {@link Client#as(Class)}. Found by {@link java.util.ServiceLoader}. */
+    interface ProxyFactory {
+        /**
+         * Creates a proxy, without sending a command.
+         *
+         * @param service the service's interface
+         * @param client sends the proxy's commands; it must answer each of them eventually
+         * @param timeout how long a call is retried
+         * @param <T> the service's interface
+         * @return the proxy, which is thread-safe
+         * @throws IllegalArgumentException if a method can't be supported; the message names the method
+         */
+        <T> T create(Class<T> service, Client client, Duration timeout);
+
+        /**
+         * Returns the function that reads the events for {@link Client#feed(Class)}.
+         *
+         * @param type the type of the events
+         * @param <E> that type
+         * @return a thread-safe function, which throws an unchecked exception for an event that it can't read
+         * @throws IllegalArgumentException if no event can have that type, which is the default
+         */
+        <E> Function<byte[], E> eventDecoder(Class<E> type);
+    }
 }

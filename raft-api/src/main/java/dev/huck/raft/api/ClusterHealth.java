@@ -1,5 +1,7 @@
 package dev.huck.raft.api;
 
+import dev.huck.raft.api.admin.NodeProblem;
+import dev.huck.raft.api.admin.VersionStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,5 +1,7 @@
 package dev.huck.raft.api;
 
+import dev.huck.raft.api.command.KeySpec;
+import dev.huck.raft.api.internal.MissingArgumentException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -155,7 +157,17 @@ public final class Command {
      * @throws CommandException {@code ERR value is not an integer or out of range}
      */
     public long integer(int argument) {
-        return Integers.parse(bytes, start(argument), end(argument));
+        return parseInteger(bytes, start(argument), end(argument));
+    }
+
+    /**
+     * Finds the keys that a specification describes.
+     *
+     * @param keys one of {@link CommandSpec#keySpecs}
+     * @return the indexes of the arguments that are keys, from 0; none if the command lacks one of them
+     */
+    public int[] keyPlaces(KeySpec keys) {
+        return KeyPlaces.of(keys, this);
     }
 
     /**
@@ -329,8 +341,47 @@ public final class Command {
 
     private int boundsIndex(int argument) {
         if (argument >= count()) {
-            throw new MissingArgumentException(this);
+            throw new MissingArgumentException(CommandException.wrongNumberOfArguments(this).getMessage());
         }
         return 2 * argument + 2;
+    }
+
+    /**
+     * Parses a signed 64-bit number without a plus sign, leading zeros or spaces.
+     *
+     * @param bytes contains the number
+     * @param start index of the first byte
+     * @param end index after the last byte
+     * @return the number
+     * @throws CommandException {@code ERR value is not an integer or out of range}
+     */
+    public static long parseInteger(byte[] bytes, int start, int end) {
+        int at = start;
+        boolean negative = at < end && bytes[at] == '-';
+        if (negative) {
+            at++;
+        }
+        int digits = end - at;
+        if (digits < 1 || digits > 19 || (bytes[at] == '0' && (digits > 1 || negative))) {
+            throw notAnInteger();
+        }
+        // Accumulate a negative number, because the negative range is larger by one. With at most nineteen digits, an
+        // overflow makes the value positive.
+        long value = 0;
+        for (; at < end; at++) {
+            int digit = bytes[at] - '0';
+            if (digit < 0 || digit > 9) {
+                throw notAnInteger();
+            }
+            value = value * 10 - digit;
+        }
+        if (value > 0 || (!negative && value == Long.MIN_VALUE)) {
+            throw notAnInteger();
+        }
+        return negative ? value : -value;
+    }
+
+    private static CommandException notAnInteger() {
+        return new CommandException("ERR value is not an integer or out of range");
     }
 }

@@ -1,5 +1,7 @@
 package dev.huck.raft.api;
 
+import dev.huck.raft.api.command.CommandArgument;
+import dev.huck.raft.api.command.KeySpec;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -102,60 +104,6 @@ public record CommandSpec(
         return flags.contains("readonly") ? new String[] {"RO", "access"} : new String[] {"RW", "access", "update"};
     }
 
-    /** Creates a description of a command that reaches only the keys that it names. */
-    public CommandSpec(
-            String name,
-            Arity arity,
-            Set<String> flags,
-            int firstKey,
-            int lastKey,
-            int keyStep,
-            String summary,
-            List<String> arguments,
-            String group,
-            Set<String> categories,
-            List<KeySpec> keySpecs,
-            @Nullable Consumer<Command> check) {
-        this(
-                name,
-                arity,
-                flags,
-                firstKey,
-                lastKey,
-                keyStep,
-                summary,
-                arguments,
-                group,
-                categories,
-                keySpecs,
-                null,
-                check);
-    }
-
-    /**
-     * Creates a description without a group, categories or a check.
-     *
-     * @param name the command's name, in lower case
-     * @param arity the number of arguments
-     * @param flags Redis's flags
-     * @param firstKey position of the first key among the arguments, from 1; 0 for none
-     * @param lastKey position of the last key; negative counts from the end
-     * @param keyStep distance between keys; 0 for none
-     * @param summary one sentence for help; may be empty
-     * @param arguments the arguments' names; optional ones in brackets
-     */
-    public CommandSpec(
-            String name,
-            Arity arity,
-            Set<String> flags,
-            int firstKey,
-            int lastKey,
-            int keyStep,
-            String summary,
-            List<String> arguments) {
-        this(name, arity, flags, firstKey, lastKey, keyStep, summary, arguments, "", Set.of(), List.of(), null, null);
-    }
-
     /**
      * Creates a description without keys.
      *
@@ -165,7 +113,7 @@ public record CommandSpec(
      * @return the new description; refine it with methods such as {@code keys} and {@code help}
      */
     public static CommandSpec of(String name, Arity arity, String... flags) {
-        return new CommandSpec(name, arity, Set.of(flags), 0, 0, 0, "", List.of());
+        return new CommandSpec(name, arity, Set.of(flags), 0, 0, 0, "", List.of(), "", Set.of(), List.of(), null, null);
     }
 
     /**
@@ -184,7 +132,7 @@ public record CommandSpec(
         String[] words = syntax.strip().split("\\s+", 2);
         String[] arguments = words.length == 1 ? new String[0] : new String[] {words[1]};
         CommandSpec spec = of(words[0], Arity.atLeast(0)).help("", arguments);
-        return new CommandSpec(spec.name, Arity.of(spec.syntax()), Set.of(), 0, 0, 0, "", spec.arguments);
+        return new CommandSpec(spec.name, Arity.of(spec.syntax()), Set.of(), 0, 0, 0, "", spec.arguments, "", Set.of(), List.of(), null, null);
     }
 
     private static boolean bracketsMatch(String syntax) {

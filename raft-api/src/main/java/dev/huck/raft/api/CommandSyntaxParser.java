@@ -1,6 +1,7 @@
 package dev.huck.raft.api;
 
-import dev.huck.raft.api.CommandArgument.Kind;
+import dev.huck.raft.api.command.CommandArgument;
+import dev.huck.raft.api.command.CommandArgument.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,9 +1,7 @@
 package dev.huck.raft.api;
 
+import java.util.function.BiConsumer;
 import dev.huck.raft.api.CommandTips.TransactionRole;
-import dev.huck.raft.api.internal.RedisCommandNames;
-import dev.huck.raft.api.spi.ByteConnection;
-import dev.huck.raft.api.spi.ByteHandler;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -111,11 +109,10 @@ public final class CommandTable {
         }
     }
 
-    private record TakeoverEntry(ConnectionHandler handler) implements TableEntry {
+    private record TakeoverEntry(BiConsumer<Applier, Command> handler) implements TableEntry {
         @Override
         public void dispatch(Applier applier, Command command) {
-            Caller caller = applier.caller();
-            applier.takeOver(connection -> handler.open(caller, command, connection));
+            handler.accept(applier, command);
         }
 
         @Override
@@ -123,20 +120,6 @@ public final class CommandTable {
             throw new CommandException(
                     "ERR this command takes over a connection, so it can't be a part of another one");
         }
-    }
-
-    /** Handles a command that takes over the client's connection, for example to speak another protocol. */
-    @FunctionalInterface
-    public interface ConnectionHandler {
-        /**
-         * Takes over the connection, once the earlier commands are answered.
-         *
-         * @param caller the client; {@link ByteConnection#client} acts as that client's user
-         * @param command the command
-         * @param connection sends bytes to the client
-         * @return the handler for the bytes that the client sends after this command
-         */
-        ByteHandler open(Caller caller, Command command, ByteConnection connection);
     }
 
     /** Converts a command into a deterministic command that can be replicated. */
@@ -241,7 +224,7 @@ public final class CommandTable {
 
     /**
      * Returns a table with the same commands that names its state machine, for {@link Machine#commands}. If a wrapper passes
-     * that table on, but is no {@link ForwardingMachine}, the node reports that the wrapper hides the machine's
+     * that table on, but is no {@link ForwardingMachine}, the node refuses it, because it hides the machine's
      * {@linkplain Machine#capability capabilities}. A state machine that others may wrap should therefore use this method.
      *
      * @param machine the state machine that returns the table
@@ -450,12 +433,12 @@ public final class CommandTable {
          *
          * @param name the command's name, in lower case
          * @param arity the number of arguments
-         * @param handler receives the connection
+         * @param handler from {@link dev.huck.raft.api.redis.RedisApplier#takingOver}
          * @param describe adds keys, help, a check and so on
          * @return this
          */
         public Builder takeover(
-                String name, Arity arity, ConnectionHandler handler, UnaryOperator<CommandSpec> describe) {
+                String name, Arity arity, BiConsumer<Applier, Command> handler, UnaryOperator<CommandSpec> describe) {
             return add(describe.apply(CommandSpec.of(name, arity, "readonly")), new TakeoverEntry(handler));
         }
 

@@ -117,11 +117,6 @@ public abstract class ForwardingMachine implements Machine {
     }
 
     @Override
-    public void timeCorrected(WriteContext context, TimeCorrection correction) throws IOException {
-        delegate().timeCorrected(context, correction);
-    }
-
-    @Override
     public Optional<String> notReadyReason() {
         return delegate().notReadyReason();
     }
@@ -147,26 +142,6 @@ public abstract class ForwardingMachine implements Machine {
     }
 
     @Override
-    public void refused(Caller caller) {
-        delegate().refused(caller);
-    }
-
-    @Override
-    public boolean takes(Caller caller, Command command) {
-        return delegate().takes(caller, command);
-    }
-
-    @Override
-    public int databases() {
-        return delegate().databases();
-    }
-
-    @Override
-    public Map<String, String> settings() {
-        return delegate().settings();
-    }
-
-    @Override
     public @Nullable Sharding sharding() {
         return delegate().sharding();
     }
@@ -179,35 +154,5 @@ public abstract class ForwardingMachine implements Machine {
     @Override
     public void setKeyListener(@Nullable KeyListener listener) {
         delegate().setKeyListener(listener);
-    }
-
-    @Override
-    public void resetStatistics() {
-        delegate().resetStatistics();
-    }
-
-    @Override
-    public @Nullable ReplicationInfo replication() {
-        return delegate().replication();
-    }
-
-    @Override
-    public @Nullable String pubSubRefusal() {
-        return delegate().pubSubRefusal();
-    }
-
-    @Override
-    public String redisVersion(int inUse) {
-        return delegate().redisVersion(inUse);
-    }
-
-    @Override
-    public void databaseUsed(Caller caller, int database, String command) {
-        delegate().databaseUsed(caller, database, command);
-    }
-
-    @Override
-    public void prefetch(List<Command> reads) {
-        delegate().prefetch(reads);
     }
 }

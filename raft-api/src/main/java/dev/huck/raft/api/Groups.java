@@ -1,8 +1,10 @@
 package dev.huck.raft.api;
 
+import dev.huck.raft.api.admin.GroupInfo;
+import dev.huck.raft.api.admin.GroupPlacement;
+import dev.huck.raft.api.admin.GroupRestore;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -68,9 +70,7 @@ public interface Groups {
      * @param restore the data that the group gets
      * @return completed when the group serves clients
      */
-    default CompletionStage<Void> restore(String name, GroupRestore restore) {
-        return CompletableFuture.failedFuture(new HuckException.Rejected("ERR these groups can't be restored"));
-    }
+    CompletionStage<Void> restore(String name, GroupRestore restore);
 
     /**
      * Moves replicas, one at a time, until all nodes that are not drained have about equally many.
@@ -121,7 +121,7 @@ public interface Groups {
 
     /**
      * Subscribes a listener to a pub/sub channel of a group, whether or not this node has a replica.
-     * {@link MessageListener#missed} is called whenever the subscription begins, also after an interruption, and
+     * {@link Node.MessageListener#missed} is called whenever the subscription begins, also after an interruption, and
      * in a new group of the same name.
      *
      * @param name the group
@@ -129,7 +129,7 @@ public interface Groups {
      * @param listener receives the messages, on one of the node's threads
      * @return an action that ends the subscription
      */
-    Runnable listen(String name, String channel, MessageListener listener);
+    Runnable listen(String name, String channel, Node.MessageListener listener);
 
     /**
      * Returns this node's replica of a group, for its status, metrics, snapshots and leader tasks. The replica stops when it

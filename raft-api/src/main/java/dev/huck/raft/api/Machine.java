@@ -1,5 +1,6 @@
 package dev.huck.raft.api;
 
+import org.jspecify.annotations.Nullable;
 import java.io.DataInput;
 import java.io.IOException;
 import java.util.List;
@@ -18,10 +19,10 @@ import java.util.function.UnaryOperator;
  * the command and its {@link WriteContext}: no system clock, no random numbers of your own, no iteration order that
  * differs between processes, no I/O.
  *
- * <p>Only {@link #command}, {@link #snapshot} and {@link #restore} are required. The inherited {@link RedisHooks} matter
- * only to a state machine that imitates Redis.
+ * <p>Only {@link #command}, {@link #snapshot} and {@link #restore} are required. Further abilities are interfaces, which {@link #capability}
+ * finds.
  */
-public interface Machine extends RedisHooks {
+public interface Machine {
 
     /**
      * Handles a command by calling exactly one method of the applier, or rejects the command.
@@ -169,16 +170,6 @@ public interface Machine extends RedisHooks {
     default void tick(WriteContext context) throws IOException {}
 
     /**
-     * Moves the deadlines that stand for durations, so that a correction of the time ends none of them early. Called through the
-     * log, before any command or tick sees the corrected time. A deadline that is a date stays as it is.
-     *
-     * @param context the log position and the corrected time, the same on every node
-     * @param correction how far the time has jumped
-     * @throws IOException as in {@link Mutation#apply}
-     */
-    default void timeCorrected(WriteContext context, TimeCorrection correction) throws IOException {}
-
-    /**
      * Says that clients should not be sent to this node, such as while the application loads data that it can't serve
      * yet. The reason fails the check {@link Health#DATA}, and so {@code RAFT READY} and {@code /readyz}. The node still
      * executes every command, votes and leads. Called on any thread, so read only a volatile field. Of a node's other
@@ -226,6 +217,33 @@ public interface Machine extends RedisHooks {
      * nor replies may change. Called on any thread; must not block or throw.
      */
     default void reclaimMemory() {}
+
+    /**
+     * Returns this instance's support for {@link Options.Builder#shards}. May be called on any thread.
+     *
+     * @return null by default, so that a node with that option refuses to start
+     */
+    default @Nullable Sharding sharding() {
+        return null;
+    }
+
+    /**
+     * Whether clients may cache keys ({@code CLIENT TRACKING}). The state machine must then declare the keys of its reads
+     * in {@link Machine#commands}, and implement {@link #setKeyListener}. May be called on any thread.
+     *
+     * @return false by default
+     */
+    default boolean reportsKeys() {
+        return false;
+    }
+
+    /**
+     * Sets the listener to which every change of a key must be reported. The listener belongs to this node, so it must
+     * not affect data or replies. Called on the state machine's thread between two commands.
+     *
+     * @param listener the listener; null while no client of this node caches keys, as at the start
+     */
+    default void setKeyListener(@Nullable KeyListener listener) {}
 
     /**
      * Finds an optional interface, such as {@link SchemaAware} or {@link DiskState}, in this state machine or in one that it

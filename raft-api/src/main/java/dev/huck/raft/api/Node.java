@@ -1,15 +1,16 @@
 package dev.huck.raft.api;
 
-import dev.huck.raft.api.internal.PathNames;
-import dev.huck.raft.api.internal.TransportCheck;
-import dev.huck.raft.api.spi.Engine;
-import dev.huck.raft.api.spi.Providers;
+import dev.huck.raft.api.admin.MemberReport;
+import dev.huck.raft.api.admin.MembershipChange;
+import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.PastEvent;
+import dev.huck.raft.api.admin.Role;
+import dev.huck.raft.api.admin.VersionStatus;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -40,10 +41,7 @@ public interface Node extends AutoCloseable {
      * @throws HuckException if the node can't start; the message says what to change
      */
     static Node open(Options options, Supplier<? extends Machine> machine) {
-        PathNames.check(options);
-        Engine engine = Providers.engine(options.engine(), options.directory());
-        TransportCheck.checkIfAny(options);
-        return engine.open(options, machine);
+        return Engine.choose(options.engine(), options.directory()).open(options, machine);
     }
 
     /**
@@ -58,9 +56,7 @@ public interface Node extends AutoCloseable {
      *
      * @return the groups
      */
-    default Groups groups() {
-        throw new UnsupportedOperationException("this engine has only one group");
-    }
+    Groups groups();
 
     /**
      * The address at which clients and peers reach this node.
@@ -119,9 +115,7 @@ public interface Node extends AutoCloseable {
      * @return the metrics, always in the same order; empty if the engine has none. In a cluster with several {@link Groups},
      *     those of this node's replicas follow
      */
-    default List<Metric> measurements() {
-        return List.of();
-    }
+    List<Metric> measurements();
 
     /**
      * Reads the {@linkplain Machine#measurements state machine's own metrics} between two commands. The metrics of this
@@ -129,19 +123,14 @@ public interface Node extends AutoCloseable {
      *
      * @return the metrics; none if the state machine is loading a snapshot, or stays busy for a second
      */
-    default CompletionStage<List<Metric>> machineMeasurements() {
-        return CompletableFuture.completedFuture(List.of());
-    }
+    CompletionStage<List<Metric>> machineMeasurements();
 
     /**
      * Finds out which nodes respond, and which groups are unavailable or endangered. Needs no leader.
      *
      * @return completed when the other nodes have answered or timed out
      */
-    default CompletionStage<ClusterHealth> clusterHealth() {
-        return CompletableFuture.failedFuture(
-                new HuckException.Rejected("ERR this engine does not report the cluster's health"));
-    }
+    CompletionStage<ClusterHealth> clusterHealth();
 
     /**
      * Ends the hold of {@link Options#holdVersion} on all nodes, so that all groups use the newest versions of the running
@@ -150,25 +139,14 @@ public interface Node extends AutoCloseable {
      * @return completed when all groups use those versions. Fails with {@link HuckException.Rejected}, and changes
      *     nothing, if a node is down or runs another program. After {@link HuckException.OutcomeUnknown}, call this method again
      */
-    default CompletionStage<VersionStatus> raiseVersion() {
-        return CompletableFuture.failedFuture(new HuckException.Rejected("ERR this engine can't hold the version"));
-    }
+    CompletionStage<VersionStatus> raiseVersion();
 
     /**
      * Whether this node can serve clients.
      *
      * @return the results of the node's local checks; no other node is asked
      */
-    default Health health() {
-        NodeStatus status = status();
-        return new Health(List.of(
-                new Health.Check(
-                        "node", status.role() != Role.SHUTDOWN, status.role() == Role.SHUTDOWN ? "stopped" : "runs"),
-                new Health.Check(
-                        Health.LEADER,
-                        status.leader().isPresent(),
-                        status.leader().orElse("none is known"))));
-    }
+    Health health();
 
     /**
      * Asks a member for its status, because no node, not even the leader, knows the status of all members. The call
@@ -178,36 +156,28 @@ public interface Node extends AutoCloseable {
      * @return a stage that is completed within a second, on one of the node's threads; its value is empty if the member
      *     has not answered
      */
-    default CompletionStage<Optional<MemberReport>> report(String address) {
-        return CompletableFuture.completedFuture(Optional.empty());
-    }
+    CompletionStage<Optional<MemberReport>> report(String address);
 
     /**
      * Returns this node's recent events, the same events that a {@link NodeListener} receives.
      *
      * @return the newest events, oldest first; at most 200
      */
-    default List<PastEvent> pastEvents() {
-        return List.of();
-    }
+    List<PastEvent> pastEvents();
 
     /**
      * Returns the recent outages and moves of all the cluster's groups. A cluster with one group has none.
      *
      * @return the newest events, oldest first; at most 200
      */
-    default List<GroupEvent> pastGroupEvents() {
-        return List.of();
-    }
+    List<GroupEvent> pastGroupEvents();
 
     /**
      * Returns when the recent problems of all the cluster's nodes, links and zones began and ended.
      *
      * @return the newest events, oldest first; at most 200
      */
-    default List<ProblemEvent> pastProblemEvents() {
-        return List.of();
-    }
+    List<ProblemEvent> pastProblemEvents();
 
     /**
      * Adds a running node that belongs to no cluster. The new node joins as a learner and becomes a voter once it has
@@ -319,9 +289,7 @@ public interface Node extends AutoCloseable {
      * @param listener receives the channel's messages, starting shortly after this call
      * @return an action that ends the subscription
      */
-    default Runnable listen(String channel, MessageListener listener) {
-        throw new UnsupportedOperationException("this engine does not pass messages on inside the process");
-    }
+    Runnable listen(String channel, MessageListener listener);
 
     /**
      * Runs a task whenever this node is the leader; see {@link LeaderTask}. {@link #close} waits up to five seconds for
@@ -330,9 +298,7 @@ public interface Node extends AutoCloseable {
      * @param task the task
      * @return an action that interrupts the task's current run and prevents further runs; the action does not wait
      */
-    default Runnable whileLeader(LeaderTask task) {
-        throw new UnsupportedOperationException("this engine does not run leader tasks");
-    }
+    Runnable whileLeader(LeaderTask task);
 
     /**
      * Transfers leadership if this node is the leader, completes pending work and stops. Idempotent. In a
@@ -341,4 +307,114 @@ public interface Node extends AutoCloseable {
      */
     @Override
     void close();
+
+    /** Receives the messages of a pub/sub channel inside a node's process. Register it with {@link Node#listen}. */
+    @FunctionalInterface
+    interface MessageListener {
+
+        /**
+         * Called for each message that is published, by {@link WriteContext#publish} or by clients, in log order.
+         *
+         * <p><b>Threading.</b> Called on the state machine's thread: commands wait until this method returns, so pass slow
+         * work to another thread. By the time this method returns, reads on this node see the write that published the
+         * message. Waiting here for a reply of this node throws {@link IllegalStateException}.
+         *
+         * @param message the message, which must not be modified
+         */
+        void received(byte[] message);
+
+        /**
+         * Called when this node has loaded its state from a snapshot, and so has missed the messages that were published up
+         * to that snapshot; or when messages may have been dropped because they did not fit into the node's memory. Read the
+         * state to find out what changed.
+         *
+         * <p><b>Threading.</b> As for {@link #received}.
+         */
+        default void missed() {}
+    }
+
+    /**
+     * The consensus engine, which replicates a {@link Machine} across nodes. Found with {@link java.util.ServiceLoader}.
+     *
+     * <p>An engine opens the {@link dev.huck.raft.api.spi.LogStore} and the {@link dev.huck.raft.api.spi.Transport}, elects leaders, replicates the log and applies it
+     * to the {@link Machine}. It must provide the guarantees of {@link dev.huck.raft.api.Consistency} and
+     * {@link dev.huck.raft.api.Durability}.
+     */
+    interface Engine {
+
+        /**
+         * The name for {@link Options#engine}.
+         *
+         * @return the name, in lower case
+         */
+        String name();
+
+        /**
+         * Opens a node.
+         *
+         * <p><b>Durability.</b> On return the node's identity is on disk. <b>Threading.</b> Called on the application's
+         * thread. Returns once the node listens and its log is open, before a leader is known. <b>On failure.</b>
+         * Everything opened is closed again, and nothing on disk is damaged.
+         *
+         * @param options the options
+         * @param machine creates an empty state machine
+         * @return the running node
+         * @throws dev.huck.raft.api.HuckException if the node can't start; the message says what to change
+         */
+        Node open(Options options, Supplier<? extends Machine> machine);
+
+        /**
+         * Looks for reasons why {@link #open} would refuse the options or their directory. Changes nothing, takes no lock and
+         * reads no log, so it may be called while the node runs.
+         *
+         * @param options the options
+         * @throws HuckException.StartFailed with the message of {@link #open}; by default never
+         */
+        default void check(Options options) {}
+
+        /**
+         * Whether a directory contains a node of this engine. Decides which engine is used if the options name none.
+         *
+         * @param directory may not exist
+         * @return true if {@link #open} would find a node there
+         */
+        default boolean existsIn(Path directory) {
+            return false;
+        }
+
+        /**
+         * Opens the directory of a stopped node.
+         *
+         * @param directory the node's directory
+         * @return the open directory; the node can't be started until it is closed
+         * @throws HuckException.StartFailed if the path is not a node's directory, can't be read, or is in use by a running
+         *     node; or if this engine does not support offline access
+         */
+        default NodeDirectory directory(Path directory) {
+            throw new HuckException.StartFailed(
+                    "ERR the engine '" + name() + "' can't open the directory of a stopped node", null);
+        }
+
+        /**
+         * Whether any engine has data in a directory.
+         *
+         * @param directory a node's directory, which need not exist
+         * @return false if a node would start there without data
+         */
+        static boolean anyExistsIn(Path directory) {
+            return Engines.all().stream().anyMatch(engine -> engine.existsIn(directory));
+        }
+
+        /**
+         * Chooses the engine for a node.
+         *
+         * @param wanted the engine's name; empty for the engine that has data in the directory, or else for the default
+         * @param directory the node's directory
+         * @return the engine
+         * @throws HuckException.StartFailed if there is no such engine
+         */
+        static Engine choose(String wanted, Path directory) {
+            return Engines.choose(wanted, directory, Engines.all());
+        }
+    }
 }

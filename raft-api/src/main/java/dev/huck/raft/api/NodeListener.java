@@ -1,5 +1,6 @@
 package dev.huck.raft.api;
 
+import dev.huck.raft.api.admin.NodeEvent;
 import java.util.Optional;
 
 /** Receives a node's events. Set it with {@link Options.Builder#listener}. */

@@ -1,5 +1,7 @@
 package dev.huck.raft.api;
 
+import dev.huck.raft.api.admin.NodeEvent;
+import dev.huck.raft.api.admin.RestorePoint;
 import dev.huck.raft.api.internal.GroupNames;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package dev.huck.raft.api;
 
+import dev.huck.raft.api.admin.NodeProblem;
 import java.time.Instant;
 
 /**

@@ -36,9 +36,7 @@ public interface ReadContext {
      *
      * @return nanoseconds since the epoch, at most {@link #nanos}
      */
-    default long appliedNanos() {
-        return nanos();
-    }
+    long appliedNanos();
 
     /**
      * The replicated time.
@@ -57,9 +55,7 @@ public interface ReadContext {
      *
      * @return nanoseconds, the same on every node; usually 0
      */
-    default long leadNanos() {
-        return 0;
-    }
+    long leadNanos();
 
     /**
      * The time of day, which is {@link #now} without the {@linkplain #leadNanos lead}. It goes back when the clocks are set back.
@@ -76,9 +72,7 @@ public interface ReadContext {
      *
      * @return nanoseconds since the epoch, at least {@link #nanos}
      */
-    default long clock() {
-        return nanos();
-    }
+    long clock();
 
     /**
      * Whether a point in time has definitely passed: every later command, on every node and under every leader, will
@@ -89,9 +83,7 @@ public interface ReadContext {
      * @param nanos nanoseconds since the epoch
      * @return true if the time has passed
      */
-    default boolean isPast(long nanos) {
-        return nanos <= nanos();
-    }
+    boolean isPast(long nanos);
 
     /**
      * Lets a read schedule a write, to replicate a fact that only this node has seen, such as which keys were accessed.
@@ -103,22 +95,5 @@ public interface ReadContext {
      * @param write supplies the write command; called on the state machine's thread after the delay, and must not
      *     change replicated data
      */
-    default void propose(Duration delay, Supplier<Command> write) {}
-
-    /**
-     * Counts a key lookup for {@code keyspace_hits} or {@code keyspace_misses} in {@code INFO}. The counts are not
-     * replicated: only the node that executes the command for its client counts the lookup.
-     *
-     * @param isHit whether the key exists
-     */
-    default void countLookup(boolean isHit) {}
-
-    /**
-     * Whether the client has asked, with {@code CLIENT NO-TOUCH}, that its reads do not count as accesses for eviction.
-     *
-     * @return always false in a write, because only the client's node knows the setting
-     */
-    default boolean isNoTouch() {
-        return false;
-    }
+    void propose(Duration delay, Supplier<Command> write);
 }

@@ -1,9 +1,10 @@
 package dev.huck.raft.api;
 
+import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * Implemented by a {@link Machine} that can describe its writes, as a {@linkplain Client#as(Class) typed service} does.
+ * For a {@link Machine} that helps the node to upgrade its program, as a {@linkplain Client#as(Class) typed service} does.
  * Once all members run programs with the same schema, the cluster records that schema. A node whose program conflicts
  * with the recorded schema is refused.
  *
@@ -13,12 +14,27 @@ import java.util.List;
  * {@link #isUnknownAddition} extends that to other programs.
  */
 public interface SchemaAware {
+    /** The answers of a state machine that does not implement this interface. */
+    SchemaAware NONE = new SchemaAware() {};
+
+    /**
+     * Finds this interface in a state machine.
+     *
+     * @param machine any state machine
+     * @return its {@linkplain Machine#capability capability}, or else {@link #NONE}
+     */
+    static SchemaAware of(Machine machine) {
+        return machine.capability(SchemaAware.class).orElse(NONE);
+    }
+
     /**
      * Describes the writes, in a format of the state machine's choice.
      *
-     * @return a text that is not empty, and the same in every process that runs this program
+     * @return the same in every process that runs this program; empty, the default, for no schema
      */
-    String schema();
+    default String schema() {
+        return "";
+    }
 
     /**
      * Compares this program with an earlier one.
@@ -27,7 +43,9 @@ public interface SchemaAware {
      * @param hasOtherMembers whether other nodes may still run that program
      * @return a sentence for each incompatible change, which says what to do; empty if this program may run
      */
-    List<String> conflictsWith(String recorded, boolean hasOtherMembers);
+    default List<String> conflictsWith(String recorded, boolean hasOtherMembers) {
+        return List.of();
+    }
 
     /**
      * Whether a logged write, for which {@link Machine#command} has thrown a {@link CommandException}, can only be an addition
@@ -40,4 +58,67 @@ public interface SchemaAware {
     default boolean isUnknownAddition(Command write, String recorded) {
         return recorded.equals(schema());
     }
+
+    /**
+     * Receives the version in use. While that is an older one, a state machine leaves what newer versions add out of its snapshots and
+     * its {@linkplain Machine#comparableState comparable state}, so that the older program can still run. Called after a restore, and whenever the version or the recorded schema may have changed. An instance that has not received
+     * a version yet must leave nothing out.
+     *
+     * @param version the version of the following commands
+     * @param recordedSchema the {@link #schema} of the program that all members ran last; empty if there is none
+     */
+    default void setVersionInUse(int version, String recordedSchema) {}
+
+    /**
+     * Whether a version adds state that snapshots now leave out. At the log entry that raises the version, every node then
+     * replaces this instance by a new one, which it restores from this instance's snapshot. So the additions start with their
+     * initial values on all nodes, whatever earlier writes have done to them. That does not apply to a {@link DiskState}, or to
+     * an entry from before Huck 1.0.
+     *
+     * @param version the version that is about to come into use
+     * @return true to be replaced
+     */
+    default boolean addsState(int version) {
+        return false;
+    }
+
+    /**
+     * Whether this state machine keeps a later version's state, because the recorded schema does not show that the earlier
+     * program lacked that state. The cluster then does not replace the recorded schema by this program's before the version has risen.
+     *
+     * @return false by default
+     */
+    default boolean needsEarlierSchema() {
+        return false;
+    }
+
+    /**
+     * Receives the peer protocol of the following log entries, for a state machine that must replay old entries as it ran them.
+     *
+     * @param protocol 6 since Huck 1.0
+     */
+    default void setPeerProtocol(int protocol) {}
+
+    /**
+     * Called after each {@linkplain Machine#tick tick} that may have run scheduled commands. The node records their outcomes as it
+     * records those of writes, and stops if a replay has other ones.
+     *
+     * @return the outcomes of the commands that the tick has run, in their order; none by default
+     */
+    default List<TimerOutcome> outcomesOfLastTick() {
+        return List.of();
+    }
+
+    /** The most commands of one tick whose outcomes are recorded. */
+    int MAX_TIMERS_PER_TICK = 128;
+
+    /**
+     * The outcome of a scheduled command.
+     *
+     * @param command the command
+     * @param error why the command has failed; null if it has not
+     * @param resultHash a hash of the command's result that is the same in every JVM, for a
+     *     {@linkplain Machine#isReplayVerified verified replay}
+     */
+    record TimerOutcome(Command command, @Nullable String error, long resultHash) {}
 }

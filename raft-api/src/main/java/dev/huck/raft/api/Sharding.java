@@ -1,5 +1,6 @@
 package dev.huck.raft.api;
 
+import dev.huck.raft.api.command.KeySpec;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -4,7 +4,7 @@ package dev.huck.raft.api;
  * For a {@link Machine} whose reads take less time than waking its thread. While the state machine's thread sleeps, one
  * of the node's other threads takes its place, usually the one that has received the reads, and answers them.
  *
- * <p>That thread runs the read's functions, {@link #isShort} and {@link Machine#prefetch}. It has the data to itself
+ * <p>That thread runs the read's functions, {@link #isShort} and {@link dev.huck.raft.api.redis.RedisHooks#prefetch}. It has the data to itself
  * and sees all earlier changes, so the code still needs no locks, and the read's guarantees are the same. But the code
  * must not depend on which thread runs it, as a {@link ThreadLocal} or the transactions of some stores do.
  */

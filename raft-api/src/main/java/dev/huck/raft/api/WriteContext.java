@@ -25,22 +25,18 @@ public interface WriteContext extends ReadContext {
 
     /**
      * Whether a majority of the clocks has confirmed the time. If not, the time continues from the last confirmed one, and may be
-     * far from the time of day until it is {@linkplain Machine#timeCorrected corrected}.
+     * far from the time of day until it is {@linkplain TimeCorrection.Handler corrected}.
      *
      * @return the same on every node; false only while the clocks disagree, or have just jumped
      */
-    default boolean isTimeConfirmed() {
-        return true;
-    }
+    boolean isTimeConfirmed();
 
     /**
      * The command version in use at this entry; the same on every node. See {@link Machine#versions}.
      *
      * @return the version, from 1; every member supported it when it was raised
      */
-    default int version() {
-        return 1;
-    }
+    int version();
 
     /**
      * A random generator that yields the same numbers on every node. It is seeded from the entry and the ordinal.
@@ -59,9 +55,7 @@ public interface WriteContext extends ReadContext {
      *     only query the permission
      * @return the permission, which is the same on every node
      */
-    default Permission permission(@Nullable String user, Command command, boolean isTried) {
-        return user == null ? Permission.GRANTED : Permission.COMMAND_DENIED;
-    }
+    Permission permission(@Nullable String user, Command command, boolean isTried);
 
     /**
      * Blocks the command until a later write makes it possible; the command does not reply yet. The command runs again,
@@ -77,21 +71,16 @@ public interface WriteContext extends ReadContext {
      * @param topics the topics to wait for, such as the names of the keys that the command needs
      * @return true if the command is blocked: do not reply. False if the command may not block, or its timeout has
      *     expired: reply now. A command may not block if it was not declared as
-     *     {@linkplain Applier#writeOrWait a blocking command}, in a client session, or while a member of the cluster
-     *     runs the first release of Huck
+     *     {@linkplain Applier#writeOrWait a blocking command}, or in a client session
      */
-    default boolean await(Duration timeout, byte[]... topics) {
-        return false;
-    }
+    boolean await(Duration timeout, byte[]... topics);
 
     /**
      * Whether this command is running again after it was {@linkplain #await blocked}.
      *
      * @return false when the command runs for the first time
      */
-    default boolean hasWaited() {
-        return false;
-    }
+    boolean hasWaited();
 
     /**
      * Stores a note with a command that is about to {@linkplain #await block} for the first time, so that the command
@@ -101,16 +90,14 @@ public interface WriteContext extends ReadContext {
      *
      * @param note the note; the array is not retained after this method returns
      */
-    default void keep(byte[] note) {}
+    void keep(byte[] note);
 
     /**
      * Returns the note that this command {@linkplain #keep stored} when it blocked.
      *
      * @return the note; empty if the command stored none, or has not blocked
      */
-    default byte[] kept() {
-        return new byte[0];
-    }
+    byte[] kept();
 
     /**
      * Registers writes that push back the elements that this command has removed, in case its reply can't be delivered.
@@ -126,7 +113,7 @@ public interface WriteContext extends ReadContext {
      *     command would exceed the size limit. Called only on the client's node, before the next command runs, and must
      *     not change any data
      */
-    default void ifUndelivered(Supplier<List<Command>> writes) {}
+    void ifUndelivered(Supplier<List<Command>> writes);
 
     /**
      * Requests a delivery acknowledgement: the client's node sends the given write once it has delivered the reply. A
@@ -135,7 +122,7 @@ public interface WriteContext extends ReadContext {
      * received the element nevertheless.
      *
      * <p>A reply counts as delivered once the transport
-     * {@linkplain dev.huck.raft.api.spi.ClientConnection#whenSent has sent it}, or an in-process {@link Client} has
+     * has sent it, or an in-process {@link Client} has
      * received it.
      *
      * @param write a write command of the state machine, which runs with all permissions. It is retried for a minute if
@@ -143,9 +130,7 @@ public interface WriteContext extends ReadContext {
      * @return the same on every node: false if no acknowledgement will be sent, which is the case in contexts where the
      *     command could not {@linkplain #await block}
      */
-    default boolean ifDelivered(Command write) {
-        return false;
-    }
+    boolean ifDelivered(Command write);
 
     /**
      * Holds back the reply of a command that {@linkplain #hasWaited has waited}, until the client's node has claimed it with the
@@ -156,9 +141,7 @@ public interface WriteContext extends ReadContext {
      *     the reply; otherwise the client gets {@code UNKNOWN}
      * @return the same on every node: false if the reply is not held back, because the command has not waited or could not block
      */
-    default boolean beforeDelivery(Command write) {
-        return false;
-    }
+    boolean beforeDelivery(Command write);
 
     /**
      * Returns a task that discards the {@linkplain #signal signals} and {@linkplain #publish(byte[], byte[]) messages} from now on, for
@@ -166,9 +149,7 @@ public interface WriteContext extends ReadContext {
      *
      * @return a task that can be run until this command ends
      */
-    default Runnable savepoint() {
-        return () -> {};
-    }
+    Runnable savepoint();
 
     /**
      * The memory that this command's reply takes so far on its way to the client: its strings, and 64 bytes for each element. A node
@@ -176,9 +157,7 @@ public interface WriteContext extends ReadContext {
      *
      * @return the same on every node
      */
-    default long replyBytes() {
-        return 0;
-    }
+    long replyBytes();
 
     /**
      * Reruns the commands that are {@linkplain #await blocked} on a topic, directly after this command. They run in the
@@ -186,14 +165,14 @@ public interface WriteContext extends ReadContext {
      *
      * @param topic the topic
      */
-    default void signal(byte[] topic) {}
+    void signal(byte[] topic);
 
     /**
      * Like {@link #signal}, but reruns all commands blocked on the topic, even after one of them has blocked again.
      *
      * @param topic the topic
      */
-    default void signalAll(byte[] topic) {}
+    void signalAll(byte[] topic);
 
     /**
      * Whether a command is {@linkplain #await blocked} on a topic. A state machine can use this to skip work that only
@@ -202,9 +181,7 @@ public interface WriteContext extends ReadContext {
      * @param topic the topic
      * @return the same on every node; false only if no command is blocked on the topic
      */
-    default boolean isAwaited(byte[] topic) {
-        return true;
-    }
+    boolean isAwaited(byte[] topic);
 
     /**
      * Adds an event to the group's {@link Feed}. Unlike a {@linkplain #publish(byte[], byte[]) message}, an event has a position
@@ -216,9 +193,7 @@ public interface WriteContext extends ReadContext {
      * @param event the event; the array is not retained
      * @return the event's position, which is the same on every node
      */
-    default long emit(byte[] event) {
-        throw new IllegalStateException(getClass().getName() + " has no feed: pass emit on to the node's context");
-    }
+    long emit(byte[] event);
 
     /**
      * Sends a message to the clients that subscribe to a channel, on every node and in log order. A client that is not
@@ -227,62 +202,19 @@ public interface WriteContext extends ReadContext {
      * @param channel the channel
      * @param message the message
      */
-    default void publish(byte[] channel, byte[] message) {}
+    void publish(byte[] channel, byte[] message);
 
-    /**
-     * Like {@link #publish(byte[], byte[])}, and replies with the number of receiving clients in the cluster, as
-     * {@code PUBLISH} does. While a member speaks a peer protocol older than 4, the reply counts only the clients of
-     * the node that writes it, and is 0 in a client session or if {@code reply} is not the command's own reply.
-     *
-     * @param channel the channel
-     * @param message the message
-     * @param reply receives the number of clients
-     */
-    default void publish(byte[] channel, byte[] message, Reply reply) {
-        publish(channel, message);
-        reply.integer(0);
-    }
-
-    /**
-     * Like {@link #publish(byte[], byte[], Reply)}, for the subscribers of a shard channel, as {@code SPUBLISH} does.
-     *
-     * @param channel the shard channel
-     * @param message the message
-     * @param reply receives the number of clients
-     */
-    default void publishToShard(byte[] channel, byte[] message, Reply reply) {
-        reply.integer(0);
-    }
-
-    /**
-     * Reports that a command of a transaction has run, for {@code INFO commandstats}. Has no effect on replicated state.
-     *
-     * @param command the nested command
-     * @param error the command's error; null if it succeeded
-     */
-    default void ranInTransaction(Command command, @Nullable String error) {}
-
-    /**
-     * Reports that a script has called a command, for {@code INFO} and {@code MONITOR}. Has no effect on replicated
-     * state.
-     *
-     * @param command the nested command
-     * @param database the database that the script has selected
-     * @param error the command's error; null if it succeeded
-     */
-    default void ranInScript(Command command, int database, @Nullable String error) {}
-
-    /**
-     * Replies as Redis's {@code PUBSUB} command does, about the subscribers in the whole cluster. The reply is the same
-     * on every node.
-     *
-     * @param pubsub {@code PUBSUB} with the subcommand {@code CHANNELS}, {@code NUMSUB}, {@code NUMPAT},
-     *     {@code SHARDCHANNELS} or {@code SHARDNUMSUB}, and a valid number of arguments
-     * @param reply receives the reply
-     * @throws CommandException while a member speaks a peer protocol older than 4
-     */
-    default void answerPubSub(Command pubsub, Reply reply) {
-        throw new CommandException(
-                "ERR subscribers can't be counted here until all members speak peer protocol 4: update them first");
+    /** Whether a user may run a command, and if not, which permission is missing. See {@link WriteContext#permission}. */
+    enum Permission {
+        /** The user may run the command. */
+        GRANTED,
+        /** Neither the state machine nor the node declares such a command. */
+        UNKNOWN_COMMAND,
+        /** The user may not run this command, or has been deleted. */
+        COMMAND_DENIED,
+        /** The user may not access one of the command's keys. */
+        KEY_DENIED,
+        /** The user may not access one of the command's channels. */
+        CHANNEL_DENIED
     }
 }

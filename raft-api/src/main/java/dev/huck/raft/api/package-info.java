@@ -68,7 +68,7 @@
  *   <li>A {@link DroppedTickHandler} learns that the cluster has dropped a tick that failed on all nodes.
  *   <li>{@link TimerOutcomes} lets a replay check the commands that a tick has run.
  *   <li>A {@link SchemaAware} state machine describes its writes, so that a node with a conflicting program is refused.
- *   <li>A {@link VersionAware} state machine saves what a version adds only once that version is in use.
+ *   <li>A {@link SchemaAware} state machine saves what a version adds only once that version is in use.
  *   <li>{@link Sharding} and {@link CommandTips} divide a state machine's keys among shards.
  *   <li>{@link RedisHooks} and {@link KeyListener} serve a state machine that imitates Redis.
  *   <li>The package {@link dev.huck.raft.api.spi} is for authors of log stores, transports and engines.

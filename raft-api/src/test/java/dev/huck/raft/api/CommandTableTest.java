@@ -1,5 +1,6 @@
 package dev.huck.raft.api;
 
+import java.util.concurrent.Callable;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -38,6 +39,26 @@ class CommandTableTest {
         public void reply(Consumer<Reply> respond) {
             calls.add("reply");
         }
+
+    @Override
+    public void writeOrWait(WriteHandler handler, Command command) {
+        write(handler, command);
+    }
+
+    @Override
+    public void replace(Command other) {
+        throw new IllegalStateException("allowed only while a command is being routed");
+    }
+
+    @Override
+    public void prepare(Callable<Command> work) {
+        throw new IllegalStateException("allowed only while a command is being routed");
+    }
+
+    @Override
+    public Caller caller() {
+        return Caller.NONE;
+    }
     };
 
     private final CommandTable table = CommandTable.builder()

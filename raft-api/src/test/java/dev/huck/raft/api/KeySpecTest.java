@@ -2,6 +2,7 @@ package dev.huck.raft.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.huck.raft.api.command.KeySpec;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -57,7 +58,7 @@ class KeySpecTest {
         String[] words = typed.split(" ");
         Command command = Command.of(words[0], (Object[]) Arrays.copyOfRange(words, 1, words.length));
         String found = named(words[0]).keySpecs().stream()
-                .flatMapToInt(spec -> Arrays.stream(spec.places(command)))
+                .flatMapToInt(spec -> Arrays.stream(command.keyPlaces(spec)))
                 .mapToObj(command::string)
                 .collect(Collectors.joining(" "));
         assertEquals(keys, found);

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.api.spi.Engine;
 import dev.huck.raft.api.spi.Providers;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,7 +68,7 @@ class OptionsTest {
     @Test
     void errorNamesTheMissingProvider() {
         HuckException refused = assertThrows(
-                HuckException.StartFailed.class, () -> Providers.choose(Engine.class, Engine::name, "nope"));
+                HuckException.StartFailed.class, () -> Providers.choose(Node.Engine.class, Node.Engine::name, "nope"));
         assertTrue(String.valueOf(refused.getMessage()).contains("no Engine 'nope'"), refused.getMessage());
     }
 }

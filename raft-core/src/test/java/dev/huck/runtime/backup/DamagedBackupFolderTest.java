@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.NodeDirectory;
-import dev.huck.raft.api.RestorePoint;
+import dev.huck.raft.api.admin.RestorePoint;
 import dev.huck.raft.core.offline.OfflineNodeDirectory;
 import dev.huck.runtime.disk.ReadOnlyDisk;
 import dev.huck.runtime.env.Disk;

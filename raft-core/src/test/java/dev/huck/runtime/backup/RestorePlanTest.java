@@ -8,9 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.DirectoryCheck;
 import dev.huck.raft.api.NodeDirectory;
-import dev.huck.raft.api.RestorePoint;
+import dev.huck.raft.api.admin.RestorePoint;
 import dev.huck.raft.core.offline.OfflineNodeDirectory;
 import dev.huck.runtime.disk.FileSystemDisk;
 import dev.huck.runtime.entry.PartTag;
@@ -353,7 +352,7 @@ class RestorePlanTest {
         Files.delete(first);
         try (NodeDirectory folder = OfflineNodeDirectory.open(root)) {
             assertEquals(
-                    new DirectoryCheck(2, 3, 4, 1, 0), folder.group("shard-0").verify(damage -> {}));
+                    new NodeDirectory.Check(2, 3, 4, 1, 0), folder.group("shard-0").verify(damage -> {}));
         }
     }
 

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.NodeEvent;
-import dev.huck.raft.api.NodeEvent.SpaceBack;
-import dev.huck.raft.api.NodeEvent.SpaceLow;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.admin.NodeEvent;
+import dev.huck.raft.api.admin.NodeEvent.SpaceBack;
+import dev.huck.raft.api.admin.NodeEvent.SpaceLow;
 import dev.huck.raft.core.node.RaftNode;
 import dev.huck.raft.core.testing.NodeTestEnvironment;
 import dev.huck.runtime.disk.DiskSpaceMonitor.DiskSpaceStatus;

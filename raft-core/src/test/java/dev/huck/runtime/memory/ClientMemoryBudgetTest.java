@@ -1,6 +1,6 @@
 package dev.huck.runtime.memory;
 
-import static dev.huck.raft.api.internal.SharedBudget.UNCOUNTED;
+import static dev.huck.common.SharedBudget.UNCOUNTED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;

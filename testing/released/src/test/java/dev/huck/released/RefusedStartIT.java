@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.huck.harness.NodeProcess;
-import dev.huck.raft.api.ArchiveCoverage;
 import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.testkit.cluster.Ports;
 import java.io.IOException;
@@ -103,7 +102,7 @@ class RefusedStartIT {
     private void archiveThatLacksItsEndIsRefused(RecordedReleaseFiles release) throws Exception {
         Path backups = unpack(release, "clone-archive");
         assertEquals(
-                Optional.of(new ArchiveCoverage(Instant.parse(release.property("complete-until")), true)),
+                Optional.of(new NodeDirectory.Coverage(Instant.parse(release.property("complete-until")), true)),
                 NodeDirectory.open(backups).coverage());
 
         List<Path> segments;

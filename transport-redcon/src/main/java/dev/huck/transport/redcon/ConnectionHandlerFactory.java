@@ -1,11 +1,11 @@
 package dev.huck.transport.redcon;
 
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
 import dev.huck.raft.api.spi.Gateway;
-import dev.huck.raft.api.spi.Session;
 import dev.huck.transport.redcon.client.ClientRegistry;
 import dev.huck.transport.redcon.client.ConnectionTakeover;
 import dev.huck.transport.redcon.client.RespConnection;
@@ -55,7 +55,7 @@ record ConnectionHandlerFactory(
         ClientSocket socket = new ClientSocket(channel, options, clients.outputBudget());
         RespConnection connection = new RespConnection(
                 clients.nextId(), socket, options.maxOutputBytes(), clients.outputBudget(), clients.traffic());
-        Session session = gateway.connected(connection);
+        RedisSession session = RedisSession.of(gateway.connected(connection));
         socket.busyWhile(() -> (session.isBusy() && connection.isWritable()) || session.listens());
         socket.outbox().whenCaughtUp(session::writable);
         RespDispatcher conversation = new RespDispatcher(connection, session, commands, isOverLimit);

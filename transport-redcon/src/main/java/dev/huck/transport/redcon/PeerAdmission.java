@@ -1,9 +1,9 @@
 package dev.huck.transport.redcon;
 
-import dev.huck.raft.api.internal.PeerCredential;
-import dev.huck.raft.api.internal.PeerCredential.InboundLink;
-import dev.huck.raft.api.internal.PeerCredential.Refusal;
-import dev.huck.raft.api.internal.PeerPasswords;
+import dev.huck.common.PeerCredential;
+import dev.huck.common.PeerCredential.InboundLink;
+import dev.huck.common.PeerCredential.Refusal;
+import dev.huck.common.PeerPasswords;
 import dev.huck.transport.redcon.ConnectionLimiter.ConnectionSlot;
 import dev.huck.transport.redcon.client.ClientRegistry;
 import dev.huck.transport.redcon.io.ClientSocket;

@@ -1,8 +1,8 @@
 package dev.huck.transport.redcon;
 
+import dev.huck.common.PeerPasswords;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.internal.PeerPasswords;
 import dev.huck.raft.api.spi.SecurityOption;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.api.spi.TransportProvider;

@@ -1,12 +1,12 @@
 package dev.huck.transport.redcon;
 
+import dev.huck.common.HostPort;
+import dev.huck.common.NumberSetting;
+import dev.huck.common.PeerPasswords;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.internal.HostPort;
-import dev.huck.raft.api.internal.NumberSetting;
-import dev.huck.raft.api.internal.PeerPasswords;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.api.spi.Lane;
 import dev.huck.raft.api.spi.LiveSetting;

@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import ch.qos.logback.classic.Level;
+import dev.huck.common.HostPort;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
 import dev.huck.transport.redcon.peer.HostResolver;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.api.internal.HostPort;
+import dev.huck.common.HostPort;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.concurrent.CompletableFuture;

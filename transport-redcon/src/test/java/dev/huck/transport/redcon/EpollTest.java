@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.huck.raft.api.internal.HostPort;
+import dev.huck.common.HostPort;
 import dev.huck.transport.redcon.io.SocketErrors;
 import dev.huck.transport.redcon.peer.HostResolver;
 import io.netty.channel.epoll.Epoll;

@@ -1,11 +1,12 @@
 package dev.huck.transport.redcon;
 
+import dev.huck.raft.api.Node;
+import dev.huck.raft.testkit.transport.IdleSession;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.api.spi.ReplySink;
-import dev.huck.raft.api.spi.Session;
 import dev.huck.transport.redcon.io.LargeMessageExecutor;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,7 +134,7 @@ public final class FakeEngine implements Gateway, AutoCloseable {
         thread.shutdown();
     }
 
-    final class FakeSession implements Session {
+    final class FakeSession extends IdleSession {
         final ClientConnection connection;
         volatile boolean closed;
         private List<Consumer<ReplySink>> batch = new ArrayList<>();
@@ -264,5 +265,31 @@ public final class FakeEngine implements Gateway, AutoCloseable {
         reply.decimal(2.5);
         reply.bool(true);
         reply.verbatim("hello");
+    }
+
+    @Override
+    public long firstClientId() {
+        return 1;
+    }
+
+    @Override
+    public boolean isMasterAt(int clusterPortIndex) {
+        return leads();
+    }
+
+    @Override
+    public int disconnectClientsOf(String user) {
+        return 0;
+    }
+
+    @Override
+    public Node node() {
+        throw new UnsupportedOperationException(
+                "this Gateway does not override node(), which connections of other protocols need");
+    }
+
+    @Override
+    public boolean may(String remote, String user, String password, Command command) {
+        return true;
     }
 }

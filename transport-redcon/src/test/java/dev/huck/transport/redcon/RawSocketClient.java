@@ -2,7 +2,7 @@ package dev.huck.transport.redcon;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.huck.raft.api.internal.HostPort;
+import dev.huck.common.HostPort;
 import dev.huck.transport.redcon.peer.HostResolver;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
-import dev.huck.raft.api.internal.HostPort;
+import dev.huck.common.HostPort;
 import dev.huck.raft.api.spi.Lane;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package dev.huck.coordination.feature;
 
 import dev.huck.raft.api.Client;
-import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.Role;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

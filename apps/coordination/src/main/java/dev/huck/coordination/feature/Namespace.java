@@ -3,7 +3,6 @@ package dev.huck.coordination.feature;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Groups;
-import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.Node;
 
 /**
@@ -38,7 +37,7 @@ public record Namespace(Node node, String name) {
      * @param listener receives the messages
      * @return an action that ends the subscription
      */
-    public Runnable listen(String channel, MessageListener listener) {
+    public Runnable listen(String channel, Node.MessageListener listener) {
         return isDefault() ? node.listen(channel, listener) : node.groups().listen(name, channel, listener);
     }
 

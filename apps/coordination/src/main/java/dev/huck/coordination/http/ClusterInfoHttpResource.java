@@ -1,11 +1,11 @@
 package dev.huck.coordination.http;
 
+import dev.huck.common.HostPort;
 import dev.huck.coordination.Coordinator;
 import dev.huck.raft.api.Answer;
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.internal.HostPort;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.NodeStatus;
 import dev.huck.service.http.Request;
 import dev.huck.service.http.Resource;
 import dev.huck.service.http.Response;

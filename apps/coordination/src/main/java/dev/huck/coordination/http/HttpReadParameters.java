@@ -1,6 +1,6 @@
 package dev.huck.coordination.http;
 
-import dev.huck.raft.api.internal.Texts;
+import dev.huck.common.Texts;
 import dev.huck.service.http.Request;
 import java.util.HashMap;
 import java.util.List;

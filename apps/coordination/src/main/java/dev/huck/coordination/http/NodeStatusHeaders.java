@@ -1,7 +1,7 @@
 package dev.huck.coordination.http;
 
 import dev.huck.raft.api.Node;
-import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.admin.NodeStatus;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package dev.huck.coordination.lock;
 
+import dev.huck.common.Texts;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
-import dev.huck.raft.api.internal.Texts;
 import java.math.BigDecimal;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;

@@ -10,7 +10,6 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.Permission;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
 import java.io.IOException;
@@ -117,7 +116,7 @@ public final class WriteAcl {
             throw CommandException.unknown(whole); // Nodes of earlier releases give the same error.
         }
         String name = whole.string(0);
-        user = SessionUser.of(name, command -> context.permission(name, command, false) == Permission.GRANTED);
+        user = SessionUser.of(name, command -> context.permission(name, command, false) == WriteContext.Permission.GRANTED);
         isStrict = context.version() >= CommandVersions.STRICT_RIGHTS;
         try {
             commands.run(context, whole.carried(1), reply);

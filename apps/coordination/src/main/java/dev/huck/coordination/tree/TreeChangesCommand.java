@@ -1,5 +1,6 @@
 package dev.huck.coordination.tree;
 
+import dev.huck.raft.api.redis.RedisApplier;
 import static dev.huck.raft.api.Arity.arity;
 
 import dev.huck.coordination.tree.state.TreeChangeEvent;
@@ -8,9 +9,9 @@ import dev.huck.coordination.tree.state.TreeStore;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.command.KeySpec;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,7 +43,7 @@ final class TreeChangesCommand {
                         "[COUNT changes]",
                         "[PATH path]",
                         "[SUBTREE]"));
-        table.takeover("follow", arity(1, 6), FollowChangesHandler::of, spec -> spec.keys(1, 1, 1)
+        table.takeover("follow", arity(1, 6), RedisApplier.takingOver(FollowChangesHandler::of), spec -> spec.keys(1, 1, 1)
                 .keyPrefixes(command -> TreeChangeFilter.ofFollow(command).keyPrefixes())
                 .check(TreeChangeFilter::ofFollow)
                 .help(

@@ -3,9 +3,9 @@ package dev.huck.coordination.watch;
 import dev.huck.coordination.feature.LeaderLossMonitor;
 import dev.huck.coordination.feature.Namespace;
 import dev.huck.raft.api.Client;
-import dev.huck.raft.api.GroupInfo;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Node;
+import dev.huck.raft.api.admin.GroupInfo;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 

@@ -1,7 +1,7 @@
 package dev.huck.coordination.watch;
 
 import dev.huck.raft.api.Node;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;

@@ -1,12 +1,12 @@
 package dev.huck.coordination.watch;
 
+import dev.huck.raft.api.Node;
 import dev.huck.coordination.feature.LeaderLossMonitor;
 import dev.huck.coordination.feature.Namespace;
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Consistency;
-import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.ReadOptions;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threading.</b> Subscribers are accessed only on the scheduler's thread. Neither the state machine nor the
  * connections wait for that thread.
  */
-public final class TreeChangeBroadcaster implements MessageListener {
+public final class TreeChangeBroadcaster implements Node.MessageListener {
     private static final String CHANNEL = "coordination:changes";
     /** A change number higher than any real one, so that {@code CHANGES} returns no events, only the newest number. */
     private static final long BEYOND_LAST_CHANGE = 1L << 62;

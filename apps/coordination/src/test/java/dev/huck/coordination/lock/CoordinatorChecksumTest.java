@@ -1,5 +1,6 @@
 package dev.huck.coordination.lock;
 
+import dev.huck.common.StandaloneWriteContext;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,7 +11,6 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.StateChecksum;
-import dev.huck.raft.api.WriteContext;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -60,7 +60,7 @@ class CoordinatorChecksumTest {
     private static final List<String> READS =
             List.of("session list", "lock list", "election list", "semaphore list", "barrier list", "ls", "changes 0");
 
-    private static final class Replica implements WriteContext {
+    private static final class Replica extends StandaloneWriteContext {
         Coordinator coordinator = new Coordinator();
         int version = CommandVersions.SUPPORTED.newest();
         long nanos = 1_700_000_000_000L * MILLISECOND;

@@ -1,11 +1,11 @@
 package dev.huck.coordination.lock;
 
+import dev.huck.common.StandaloneWriteContext;
 import dev.huck.coordination.feature.SessionKeys;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.WriteContext;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -217,7 +217,7 @@ final class FakeLockEngine {
         return out.toByteArray();
     }
 
-    private final class FakeWriteContext implements WriteContext {
+    private final class FakeWriteContext extends StandaloneWriteContext {
         private final boolean again;
         private final boolean mayWait;
         private final long at = ++nanos;

@@ -1,5 +1,6 @@
 package dev.huck.coordination.lock;
 
+import dev.huck.common.StandaloneWriteContext;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -38,7 +39,7 @@ class SessionKeysTest {
     private long nanos = 1_700_000_000L * SECOND;
     private int notifications;
 
-    private final WriteContext context = new WriteContext() {
+    private final WriteContext context = new StandaloneWriteContext() {
         @Override
         public void publish(byte[] channel, byte[] message) {
             notifications++;
@@ -326,7 +327,7 @@ class SessionKeysTest {
     }
 
     private static Caller caller(int version) {
-        return new Caller() {
+        return new Caller.Unknown() {
             @Override
             public int version() {
                 return version;

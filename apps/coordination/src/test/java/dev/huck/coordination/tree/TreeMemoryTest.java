@@ -1,5 +1,7 @@
 package dev.huck.coordination.tree;
 
+import java.util.random.RandomGenerator;
+import dev.huck.common.StandaloneWriteContext;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.coordination.tree.state.StoredTreeItem;
@@ -18,7 +20,22 @@ import org.junit.jupiter.api.Test;
 class TreeMemoryTest {
     private static final int NODES = Integer.getInteger("huck.nodes", 100_000);
 
-    private static final ReadContext START = new ReadContext() {
+    private static final ReadContext START = new StandaloneWriteContext() {
+        @Override
+        public long term() {
+            return 1;
+        }
+
+        @Override
+        public int ordinal() {
+            return 0;
+        }
+
+        @Override
+        public RandomGenerator random() {
+            return () -> 0;
+        }
+
         @Override
         public long index() {
             return 1;

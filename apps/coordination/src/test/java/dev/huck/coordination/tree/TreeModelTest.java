@@ -1,5 +1,8 @@
 package dev.huck.coordination.tree;
 
+import dev.huck.raft.api.Command;
+import java.time.Duration;
+import java.util.function.Supplier;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -40,6 +43,29 @@ class TreeModelTest {
         public long index() {
             return nanos;
         }
+
+    @Override
+    public long appliedNanos() {
+        return nanos();
+    }
+
+    @Override
+    public long leadNanos() {
+        return 0;
+    }
+
+    @Override
+    public long clock() {
+        return nanos();
+    }
+
+    @Override
+    public boolean isPast(long nanos) {
+        return nanos <= nanos();
+    }
+
+    @Override
+    public void propose(Duration delay, Supplier<Command> write) {}
     }
 
     private final Map<String, Value> model = new TreeMap<>();

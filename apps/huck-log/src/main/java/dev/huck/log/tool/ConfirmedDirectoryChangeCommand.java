@@ -1,6 +1,5 @@
 package dev.huck.log.tool;
 
-import dev.huck.raft.api.DirectoryChange;
 import dev.huck.raft.api.NodeDirectory;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -36,11 +35,11 @@ abstract class ConfirmedDirectoryChangeCommand extends NodeDirectoryCommand {
     }
 
     /** Prepares the change; nothing is changed yet. */
-    abstract DirectoryChange prepare(NodeDirectory directory);
+    abstract NodeDirectory.Change prepare(NodeDirectory directory);
 
     @Override
     final int run(NodeDirectory directory, PrintWriter out) {
-        DirectoryChange change = prepare(directory);
+        NodeDirectory.Change change = prepare(directory);
         if (change.steps().isEmpty()) {
             change.losses().forEach(loss -> out.println("! " + loss));
             out.println(noChangeMessage);

@@ -1,6 +1,5 @@
 package dev.huck.log.tool;
 
-import dev.huck.raft.api.DirectoryChange;
 import dev.huck.raft.api.NodeDirectory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,7 +26,7 @@ final class ConvertLogCommand extends ConfirmedDirectoryChangeCommand {
     }
 
     @Override
-    DirectoryChange prepare(NodeDirectory directory) {
+    NodeDirectory.Change prepare(NodeDirectory directory) {
         return directory.convert(backend);
     }
 }

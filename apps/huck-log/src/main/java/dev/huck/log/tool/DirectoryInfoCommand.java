@@ -1,7 +1,5 @@
 package dev.huck.log.tool;
 
-import dev.huck.raft.api.ArchiveCoverage;
-import dev.huck.raft.api.DirectoryInfo;
 import dev.huck.raft.api.NodeDirectory;
 import java.io.PrintWriter;
 import java.util.HashMap;
@@ -26,12 +24,12 @@ final class DirectoryInfoCommand extends NodeDirectoryCommand {
 
     @Override
     int run(NodeDirectory directory, PrintWriter out) {
-        DirectoryInfo info = directory.info();
-        Map<String, DirectoryInfo> groups = new TreeMap<>();
+        NodeDirectory.Info info = directory.info();
+        Map<String, NodeDirectory.Info> groups = new TreeMap<>();
         directory
                 .groups()
                 .forEach(name -> groups.put(name, directory.group(name).info()));
-        Optional<ArchiveCoverage> coverage = directory.coverage();
+        Optional<NodeDirectory.Coverage> coverage = directory.coverage();
         if (json) {
             Map<String, Object> more = new HashMap<>(groups.isEmpty() ? Map.of() : Map.of("groups", groups));
             coverage.ifPresent(found -> more.put("coverage", found));

@@ -1,9 +1,8 @@
 package dev.huck.log.tool;
 
-import dev.huck.raft.api.ArchiveCoverage;
-import dev.huck.raft.api.ConfigurationInfo;
-import dev.huck.raft.api.DirectoryInfo;
-import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.NodeDirectory;
+import dev.huck.raft.api.admin.ConfigurationInfo;
+import dev.huck.raft.api.admin.MemberInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -19,7 +18,7 @@ final class DirectoryInfoFormatter {
 
     /** @param groups the other groups, each of which gets one line */
     static List<String> lines(
-            DirectoryInfo info, Map<String, DirectoryInfo> groups, Optional<ArchiveCoverage> coverage) {
+            NodeDirectory.Info info, Map<String, NodeDirectory.Info> groups, Optional<NodeDirectory.Coverage> coverage) {
         DirectoryInfoFormatter text = new DirectoryInfoFormatter();
         if (info.isBackup()) {
             text.line("backup", info.location());
@@ -31,7 +30,7 @@ final class DirectoryInfoFormatter {
                     .ifPresentOrElse(identity -> text.identity(identity, info.members()), () -> text.line("node", "?"));
             info.log().ifPresentOrElse(text::log, () -> text.line("log", "none"));
         }
-        for (DirectoryInfo.SnapshotFile snapshot : info.snapshots()) {
+        for (NodeDirectory.Info.SnapshotFile snapshot : info.snapshots()) {
             text.line(
                     "snapshot",
                     "up to entry " + snapshot.index() + " of term " + snapshot.term() + ", "
@@ -46,13 +45,13 @@ final class DirectoryInfoFormatter {
         return text.lines;
     }
 
-    private void group(String name, DirectoryInfo info) {
+    private void group(String name, NodeDirectory.Info info) {
         List<String> facts = new ArrayList<>();
         info.log()
                 .filter(log -> log.last() > 0)
                 .ifPresent(log -> facts.add("entries " + log.first() + " to " + log.last() + ", term " + log.term()));
         info.snapshots().stream()
-                .mapToLong(DirectoryInfo.SnapshotFile::index)
+                .mapToLong(NodeDirectory.Info.SnapshotFile::index)
                 .max()
                 .ifPresent(index -> facts.add("snapshot up to entry " + index));
         if (!info.members().isEmpty()) {
@@ -67,7 +66,7 @@ final class DirectoryInfoFormatter {
         lines.add(String.format(Locale.ROOT, "%-14s %s", label, value));
     }
 
-    private void identity(DirectoryInfo.Identity node, List<MemberInfo> members) {
+    private void identity(NodeDirectory.Info.Identity node, List<MemberInfo> members) {
         line("node", node.id() + " at " + node.address());
         line("store", Long.toHexString(node.storeId()) + ", incarnation " + node.incarnation());
         line("cluster", node.clusterId() == 0 ? "none yet" : Long.toHexString(node.clusterId()));
@@ -89,7 +88,7 @@ final class DirectoryInfoFormatter {
                         .orElse("store " + store);
     }
 
-    private void log(DirectoryInfo.Log log) {
+    private void log(NodeDirectory.Info.Log log) {
         line("backend", log.backend());
         String entries = log.last() == 0 ? "no entries" : "entries " + log.first() + " to " + log.last();
         String time = log.time().map(last -> ", " + TerminalFormatter.of(last)).orElse("");

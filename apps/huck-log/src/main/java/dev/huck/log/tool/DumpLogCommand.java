@@ -1,6 +1,5 @@
 package dev.huck.log.tool;
 
-import dev.huck.raft.api.LoggedEntry;
 import dev.huck.raft.api.NodeDirectory;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
@@ -33,14 +32,14 @@ final class DumpLogCommand extends NodeDirectoryCommand {
         int[] code = {HuckLog.EXIT_OK};
         directory.read(from, to, entry -> {
             print(entry, out);
-            if (entry.type() == LoggedEntry.Type.DAMAGED) {
+            if (entry.type() == NodeDirectory.Entry.Type.DAMAGED) {
                 code[0] = HuckLog.EXIT_DAMAGED;
             }
         });
         return code[0];
     }
 
-    private void print(LoggedEntry entry, PrintWriter out) {
+    private void print(NodeDirectory.Entry entry, PrintWriter out) {
         String prefix = entry.index() + " " + entry.term() + " ";
         String time = " " + TerminalFormatter.of(entry.time());
         switch (entry.type()) {

@@ -1,6 +1,5 @@
 package dev.huck.log.tool;
 
-import dev.huck.raft.api.DirectoryChange;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.NodeDirectory;
 import java.util.LinkedHashSet;
@@ -70,7 +69,7 @@ final class ForceConfigCommand extends ConfirmedDirectoryChangeCommand {
     }
 
     @Override
-    DirectoryChange prepare(NodeDirectory directory) {
+    NodeDirectory.Change prepare(NodeDirectory directory) {
         if (!lost.isEmpty() && before == null && !isGroupSelected()) {
             return LostNodesRecovery.plan(directory, lost, newest);
         }

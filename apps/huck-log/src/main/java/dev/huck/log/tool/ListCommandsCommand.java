@@ -3,9 +3,8 @@ package dev.huck.log.tool;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.LoggedEntry;
 import dev.huck.raft.api.NodeDirectory;
-import dev.huck.raft.api.RestorePoint;
+import dev.huck.raft.api.admin.RestorePoint;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -107,7 +106,7 @@ final class ListCommandsCommand extends NodeDirectoryCommand {
         long last = before instanceof RestorePoint.Position position ? position.index() : Long.MAX_VALUE;
         TypedCommandNames names = name == null ? null : new TypedCommandNames(name);
         group.read(first, last, entry -> {
-            if (entry.type() == LoggedEntry.Type.DAMAGED) {
+            if (entry.type() == NodeDirectory.Entry.Type.DAMAGED) {
                 lines.accept(
                         entry.time(),
                         entry.index() + " " + label + "damaged: "
@@ -131,11 +130,11 @@ final class ListCommandsCommand extends NodeDirectoryCommand {
     }
 
     /** Each command of an entry has a nanosecond of its own. */
-    private static Instant time(LoggedEntry entry, int ordinal) {
+    private static Instant time(NodeDirectory.Entry entry, int ordinal) {
         return entry.time().plusNanos(ordinal);
     }
 
-    private static boolean isBefore(LoggedEntry entry, int ordinal, RestorePoint point) {
+    private static boolean isBefore(NodeDirectory.Entry entry, int ordinal, RestorePoint point) {
         if (point instanceof RestorePoint.Position position) {
             return entry.index() == position.index() ? ordinal < position.ordinal() : entry.index() < position.index();
         }

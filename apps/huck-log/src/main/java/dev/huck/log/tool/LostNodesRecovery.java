@@ -1,12 +1,10 @@
 package dev.huck.log.tool;
 
-import dev.huck.raft.api.DirectoryChange;
-import dev.huck.raft.api.DirectoryInfo;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.NodeDirectory;
-import dev.huck.raft.api.Voting;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.Voting;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,12 +20,12 @@ import java.util.stream.Collectors;
  * quorum is left alone, and so is a group with another surviving replica, unless the operator says that this replica is
  * the newest. So the same command is safe on every surviving node.
  */
-final class LostNodesRecovery implements DirectoryChange {
+final class LostNodesRecovery implements NodeDirectory.Change {
     private final Set<String> lost;
     private final Set<String> newest;
 
     /** The forced groups by name. The default group is last, because its lock keeps the node from starting meanwhile. */
-    private final Map<String, DirectoryChange> changes = new LinkedHashMap<>();
+    private final Map<String, NodeDirectory.Change> changes = new LinkedHashMap<>();
 
     /** Why each other group is not forced, by name. */
     private final Map<String, List<String>> skipped = new LinkedHashMap<>();
@@ -47,7 +45,7 @@ final class LostNodesRecovery implements DirectoryChange {
             groups.put(label.replaceFirst("\\.\\d+$", ""), node.group(label));
         }
         groups.put(Groups.DEFAULT, node.group(Groups.DEFAULT));
-        Map<String, DirectoryInfo> infos = new LinkedHashMap<>();
+        Map<String, NodeDirectory.Info> infos = new LinkedHashMap<>();
         groups.forEach((name, group) -> infos.put(name, group.info()));
         LostNodesRecovery recovery = new LostNodesRecovery(lost, newest);
         String self = recovery.checkNames(infos);
@@ -56,8 +54,8 @@ final class LostNodesRecovery implements DirectoryChange {
     }
 
     /** Refuses mistyped names, and returns this node's id. */
-    private String checkNames(Map<String, DirectoryInfo> infos) {
-        DirectoryInfo.Identity self = infos.values().stream()
+    private String checkNames(Map<String, NodeDirectory.Info> infos) {
+        NodeDirectory.Info.Identity self = infos.values().stream()
                 .flatMap(info -> info.identity().stream())
                 .findFirst()
                 .orElseThrow(() -> refusal("this node's id is lost with its file 'node': omit --lost"));
@@ -81,7 +79,7 @@ final class LostNodesRecovery implements DirectoryChange {
         return self.id();
     }
 
-    private void planGroup(String name, NodeDirectory group, DirectoryInfo info, String self) {
+    private void planGroup(String name, NodeDirectory group, NodeDirectory.Info info, String self) {
         List<MemberInfo> others = info.members().stream()
                 .filter(member -> !isLost(member) && !member.id().equals(self))
                 .toList();
@@ -108,7 +106,7 @@ final class LostNodesRecovery implements DirectoryChange {
         skipped.put(name, List.of(reason));
     }
 
-    private static String describeChoice(String name, DirectoryInfo info, List<MemberInfo> others) {
+    private static String describeChoice(String name, NodeDirectory.Info info, List<MemberInfo> others) {
         String end = info.log()
                 .filter(log -> log.last() > 0)
                 .map(log -> "term=" + log.term() + " last=" + log.last())
@@ -152,19 +150,19 @@ final class LostNodesRecovery implements DirectoryChange {
 
     @Override
     public List<String> steps() {
-        return merge(ofChanges(DirectoryChange::steps));
+        return merge(ofChanges(NodeDirectory.Change::steps));
     }
 
     @Override
     public List<String> losses() {
-        List<String> losses = new ArrayList<>(merge(ofChanges(DirectoryChange::losses)));
+        List<String> losses = new ArrayList<>(merge(ofChanges(NodeDirectory.Change::losses)));
         losses.addAll(merge(skipped));
         return losses;
     }
 
     @Override
     public List<String> carryOut() {
-        Map<String, List<String>> advice = ofChanges(DirectoryChange::carryOut);
+        Map<String, List<String>> advice = ofChanges(NodeDirectory.Change::carryOut);
         List<String> next =
                 new ArrayList<>(List.of("Run force-config with the same --lost on each other surviving node."));
         next.addAll(advice.getOrDefault(Groups.DEFAULT, List.of()));
@@ -172,7 +170,7 @@ final class LostNodesRecovery implements DirectoryChange {
         return next;
     }
 
-    private Map<String, List<String>> ofChanges(Function<DirectoryChange, List<String>> lines) {
+    private Map<String, List<String>> ofChanges(Function<NodeDirectory.Change, List<String>> lines) {
         Map<String, List<String>> byGroup = new LinkedHashMap<>();
         changes.forEach((name, change) -> byGroup.put(name, lines.apply(change)));
         return byGroup;

@@ -1,6 +1,5 @@
 package dev.huck.log.tool;
 
-import dev.huck.raft.api.DirectoryChange;
 import dev.huck.raft.api.NodeDirectory;
 import picocli.CommandLine.Command;
 
@@ -18,7 +17,7 @@ final class RepairCommand extends ConfirmedDirectoryChangeCommand {
     }
 
     @Override
-    DirectoryChange prepare(NodeDirectory directory) {
+    NodeDirectory.Change prepare(NodeDirectory directory) {
         return directory.repair();
     }
 }

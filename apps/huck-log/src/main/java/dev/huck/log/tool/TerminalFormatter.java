@@ -1,10 +1,8 @@
 package dev.huck.log.tool;
 
-import dev.huck.raft.api.ArchiveCoverage;
+import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.DirectoryCheck;
-import dev.huck.raft.api.DirectoryDamage;
-import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.admin.MemberInfo;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -27,19 +25,19 @@ final class TerminalFormatter {
 
     private TerminalFormatter() {}
 
-    static String of(DirectoryCheck check) {
+    static String of(NodeDirectory.Check check) {
         return "entries=" + check.entries() + " first=" + check.first() + " last=" + check.last() + " term="
                 + check.term() + " corrupt=" + check.corrupt();
     }
 
-    static String of(ArchiveCoverage coverage) {
+    static String of(NodeDirectory.Coverage coverage) {
         return "up to " + of(coverage.completeUntil())
                 + (coverage.recorded()
                         ? ""
                         : "; whether later writes are missing is unknown, as no node has recorded its progress");
     }
 
-    static String of(DirectoryDamage damage) {
+    static String of(NodeDirectory.Damage damage) {
         String entries = damage.index() == damage.through()
                 ? "entry " + damage.index()
                 : "entries " + damage.index() + " to " + damage.through();

@@ -1,8 +1,5 @@
 package dev.huck.log.tool;
 
-import dev.huck.raft.api.ArchiveCoverage;
-import dev.huck.raft.api.DirectoryCheck;
-import dev.huck.raft.api.DirectoryDamage;
 import dev.huck.raft.api.NodeDirectory;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -59,28 +56,28 @@ final class VerifyCommand extends NodeDirectoryCommand {
         }
     }
 
-    private DirectoryCheck verify(NodeDirectory directory, Consumer<DirectoryDamage> found) {
-        DirectoryCheck check = (isNewestOnly ? directory.newest() : directory).verify(found);
+    private NodeDirectory.Check verify(NodeDirectory directory, Consumer<NodeDirectory.Damage> found) {
+        NodeDirectory.Check check = (isNewestOnly ? directory.newest() : directory).verify(found);
         Optional<Instant> complete =
-                maxAge == null ? Optional.empty() : directory.coverage().map(ArchiveCoverage::completeUntil);
+                maxAge == null ? Optional.empty() : directory.coverage().map(NodeDirectory.Coverage::completeUntil);
         if (maxAge == null
                 || complete.filter(Instant.now().minus(maxAge)::isBefore).isPresent()) {
             return check;
         }
-        found.accept(new DirectoryDamage(
+        found.accept(new NodeDirectory.Damage(
                 "archive",
                 0,
                 0,
                 complete.map(time -> "it is complete only up to " + time + ", which is older than --max-age")
                         .orElse("--max-age needs scheduled backups that can be restored")));
-        return new DirectoryCheck(check.entries(), check.first(), check.last(), check.term(), check.corrupt() + 1);
+        return new NodeDirectory.Check(check.entries(), check.first(), check.last(), check.term(), check.corrupt() + 1);
     }
 
     @Override
     int run(NodeDirectory directory, PrintWriter out) {
-        DirectoryCheck check;
+        NodeDirectory.Check check;
         if (json) {
-            List<DirectoryDamage> damages = new ArrayList<>();
+            List<NodeDirectory.Damage> damages = new ArrayList<>();
             check = verify(directory, damages::add);
             Map<String, Object> fields = new HashMap<>(Map.of("check", check, "damages", damages));
             directory.coverage().ifPresent(coverage -> fields.put("coverage", coverage));

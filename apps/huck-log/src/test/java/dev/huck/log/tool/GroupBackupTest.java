@@ -10,16 +10,15 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.api.ArchiveCoverage;
 import dev.huck.raft.api.Client;
-import dev.huck.raft.api.GroupRestore;
 import dev.huck.raft.api.Health;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.RestorePoint;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.admin.GroupRestore;
+import dev.huck.raft.api.admin.RestorePoint;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -82,7 +81,7 @@ class GroupBackupTest {
         try (NodeDirectory folder = NodeDirectory.open(backups)) {
             return folder.group(group)
                     .coverage()
-                    .map(ArchiveCoverage::completeUntil)
+                    .map(NodeDirectory.Coverage::completeUntil)
                     .orElse(Instant.EPOCH);
         }
     }

@@ -1,13 +1,13 @@
 package dev.huck.script.lua;
 
-import java.util.function.Function;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.api.spi.ScriptEngine;
+import dev.huck.raft.api.redis.ScriptEngine;
 import dev.huck.script.lua.binding.NativeLuaLoader;
 import java.io.IOException;
 import java.lang.ref.Cleaner;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,7 @@
 package dev.huck.script.lua;
 
-import dev.huck.raft.api.spi.ScriptEngine;
-import dev.huck.raft.api.spi.ScriptEngineProvider;
+import dev.huck.raft.api.redis.ScriptEngine;
+import dev.huck.raft.api.redis.ScriptEngineProvider;
 import dev.huck.script.lua.legacy.LegacyLuaEngine;
 import java.io.IOException;
 

@@ -2,9 +2,9 @@ package dev.huck.script.lua;
 
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.api.spi.ScriptEngine.Function;
-import dev.huck.raft.api.spi.ScriptEngine.Run;
-import dev.huck.raft.api.spi.ScriptEngine.Script;
+import dev.huck.raft.api.redis.ScriptEngine.Function;
+import dev.huck.raft.api.redis.ScriptEngine.Run;
+import dev.huck.raft.api.redis.ScriptEngine.Script;
 import dev.huck.script.lua.binding.LuaStack;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.huck.script.lua;
 
-import dev.huck.raft.api.spi.ScriptEngine.Run;
+import dev.huck.raft.api.redis.ScriptEngine.Run;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,12 +1,12 @@
 package dev.huck.bench.parts;
 
+import dev.huck.common.SharedBudget;
 import dev.huck.example.clone.CloneMachine;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadHandler;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.StateChecksum;
-import dev.huck.raft.api.internal.SharedBudget;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.runtime.apply.StateMachineRunner;
 import dev.huck.runtime.blocking.state.PendingSignals;

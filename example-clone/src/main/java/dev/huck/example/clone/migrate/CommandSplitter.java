@@ -1,5 +1,6 @@
 package dev.huck.example.clone.migrate;
 
+import dev.huck.common.HashSlot;
 import dev.huck.example.clone.command.dump.RedisImportCommands;
 import dev.huck.example.clone.command.support.ShardRules;
 import dev.huck.example.clone.migrate.MigrationBatchQueue.DatabaseCommand;
@@ -8,7 +9,6 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.internal.HashSlot;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -112,7 +112,7 @@ final class CommandSplitter {
     private static Stream<byte[]> keysOf(CommandSpec spec, Command command) {
         return spec.keySpecs().stream()
                 .filter(keys -> !keys.access().contains("not_key"))
-                .flatMap(keys -> Arrays.stream(keys.places(command)).mapToObj(command::bytes));
+                .flatMap(keys -> Arrays.stream(command.keyPlaces(keys)).mapToObj(command::bytes));
     }
 
     private Map<Integer, Command> split(int database, Command command) {

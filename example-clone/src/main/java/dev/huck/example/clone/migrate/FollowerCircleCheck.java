@@ -1,7 +1,7 @@
 package dev.huck.example.clone.migrate;
 
+import dev.huck.common.HostPort;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.internal.HostPort;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;

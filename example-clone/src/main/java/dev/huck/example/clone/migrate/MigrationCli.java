@@ -1,11 +1,11 @@
 package dev.huck.example.clone.migrate;
 
+import dev.huck.common.PathNames;
+import dev.huck.common.Texts;
 import dev.huck.example.clone.migrate.RedisImportSession.ExistingDataPolicy;
 import dev.huck.example.clone.store.ReplicatedSettings;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.internal.PathNames;
-import dev.huck.raft.api.internal.Texts;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.EnumSet;

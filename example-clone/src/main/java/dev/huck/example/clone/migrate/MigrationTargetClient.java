@@ -1,9 +1,9 @@
 package dev.huck.example.clone.migrate;
 
+import dev.huck.common.HostPort;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.internal.HostPort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.huck.example.clone.migrate;
 
-import dev.huck.raft.api.internal.Pem;
+import dev.huck.common.Pem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

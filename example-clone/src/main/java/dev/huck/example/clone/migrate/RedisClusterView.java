@@ -1,6 +1,6 @@
 package dev.huck.example.clone.migrate;
 
-import dev.huck.raft.api.internal.HostPort;
+import dev.huck.common.HostPort;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;

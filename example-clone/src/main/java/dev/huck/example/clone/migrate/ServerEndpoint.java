@@ -1,6 +1,6 @@
 package dev.huck.example.clone.migrate;
 
-import dev.huck.raft.api.internal.HostPort;
+import dev.huck.common.HostPort;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;

@@ -1,6 +1,6 @@
 package dev.huck.example.clone.migrate;
 
-import dev.huck.raft.api.internal.Texts;
+import dev.huck.common.Texts;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.EnumMap;

@@ -1,9 +1,9 @@
 package dev.huck.example.clone.migrate;
 
+import dev.huck.common.HashSlot;
+import dev.huck.common.HostPort;
 import dev.huck.example.clone.migrate.RedisClusterView.Master;
 import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.internal.HashSlot;
-import dev.huck.raft.api.internal.HostPort;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;

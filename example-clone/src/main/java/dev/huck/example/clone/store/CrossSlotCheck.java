@@ -1,11 +1,11 @@
 package dev.huck.example.clone.store;
 
+import dev.huck.common.HashSlot;
+import dev.huck.common.Texts;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
-import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.WriteHandler;
-import dev.huck.raft.api.internal.HashSlot;
-import dev.huck.raft.api.internal.Texts;
+import dev.huck.raft.api.command.KeySpec;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -59,7 +59,7 @@ public final class CrossSlotCheck {
         public Keys add(CommandSpec spec, Command command) {
             for (KeySpec where : spec.arity().accepts(command.count()) ? spec.keySpecs() : List.<KeySpec>of()) {
                 if (!where.access().contains("not_key")) {
-                    IntStream.of(where.places(command)).mapToObj(command::bytes).forEach(this::add);
+                    IntStream.of(command.keyPlaces(where)).mapToObj(command::bytes).forEach(this::add);
                 }
             }
             return this;

@@ -1,5 +1,6 @@
 package dev.huck.example.clone.store;
 
+import dev.huck.raft.api.redis.RedisReadContext;
 import dev.huck.example.clone.btree.CopyOnWriteBTree;
 import dev.huck.example.clone.btree.UndoLog;
 import dev.huck.raft.api.Command;
@@ -145,7 +146,7 @@ public final class Database {
     public StoredValue peek(ReadContext context, byte[] key) {
         StoredValue value = inspect(context, key);
         if (isInNestedRead || !(context instanceof WriteContext)) {
-            context.countLookup(value != null);
+            RedisReadContext.of(context).countLookup(value != null);
         }
         return value;
     }
@@ -184,7 +185,7 @@ public final class Database {
     /** Like {@link #find}, but records the access even if the client has turned on {@code CLIENT NO-TOUCH}. */
     public boolean touch(ReadContext context, byte[] key) {
         boolean exists = find(context, key) != null;
-        if (exists && context.isNoTouch() && settings.policy().tracksAccess) {
+        if (exists && RedisReadContext.of(context).isNoTouch() && settings.policy().tracksAccess) {
             accessTracker.recordTouch(context, selected, key);
         }
         return exists;

@@ -1,5 +1,6 @@
 package dev.huck.example.clone.store;
 
+import dev.huck.raft.api.redis.RedisReadContext;
 import dev.huck.example.clone.store.KeyAccessStats.AccessRecord;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.WriteContext;
@@ -31,7 +32,7 @@ public final class KeyAccessTracker {
     /** Records that a key is accessed or is about to be created. */
     void recordAccess(ReadContext context, int database, KeyAccessStats stats, byte[] key) {
         if (!(context instanceof WriteContext write)) {
-            if (!context.isNoTouch()) {
+            if (!RedisReadContext.of(context).isNoTouch()) {
                 reads.add(context, database, key);
             }
         } else if (write.nanos() != lastNanos || database != lastDatabase || !Arrays.equals(key, lastKey)) {

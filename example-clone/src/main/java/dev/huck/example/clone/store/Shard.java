@@ -1,7 +1,7 @@
 package dev.huck.example.clone.store;
 
+import dev.huck.common.HashSlot;
 import dev.huck.raft.api.CommandException;
-import dev.huck.raft.api.internal.HashSlot;
 
 /**
  * The part of the keys that a state machine holds.

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.api.internal.HostPort;
+import dev.huck.common.HostPort;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;

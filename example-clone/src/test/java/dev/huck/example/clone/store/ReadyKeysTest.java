@@ -1,5 +1,6 @@
 package dev.huck.example.clone.store;
 
+import dev.huck.common.StandaloneWriteContext;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -31,7 +32,7 @@ class ReadyKeysTest {
         assertTrue(first < second && second < Integer.MAX_VALUE);
     }
 
-    private static final class OldEntry implements WriteContext {
+    private static final class OldEntry extends StandaloneWriteContext {
         @Override
         public boolean isAwaited(byte[] topic) {
             return new String(topic, UTF_8).contains("awaited");

@@ -20,7 +20,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.StringJoiner;
-import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,9 +36,6 @@ class DiskStateContractTest {
     private KeyValueDatabase database = new KeyValueDatabase();
     private long now = SECOND;
 
-    private record Context(long index, long term, int ordinal, long nanos, RandomGenerator random)
-            implements WriteContext {}
-
     @BeforeEach
     void open() throws IOException {
         assertEquals(Optional.empty(), database.open(folder));
@@ -51,7 +47,15 @@ class DiskStateContractTest {
     }
 
     private WriteContext context() {
-        return new Context(1, 1, 0, now, () -> 0);
+        return (WriteContext) Proxy.newProxyInstance(
+                WriteContext.class.getClassLoader(),
+                new Class<?>[] {WriteContext.class},
+                (proxy, method, values) -> switch (method.getName()) {
+                    case "nanos", "clock" -> now;
+                    case "isPast" -> (long) values[0] <= now;
+                    case "isTimeConfirmed" -> true;
+                    default -> throw new UnsupportedOperationException(method.getName());
+                });
     }
 
     /** Returns the arguments of all calls to the reply. */

@@ -1,5 +1,8 @@
 package dev.huck.example.timeseries;
 
+import dev.huck.raft.api.Command;
+import java.time.Duration;
+import java.util.function.Supplier;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -27,6 +30,29 @@ class SeriesTest {
         public long index() {
             return 1;
         }
+
+    @Override
+    public long appliedNanos() {
+        return nanos();
+    }
+
+    @Override
+    public long leadNanos() {
+        return 0;
+    }
+
+    @Override
+    public long clock() {
+        return nanos();
+    }
+
+    @Override
+    public boolean isPast(long nanos) {
+        return nanos <= nanos();
+    }
+
+    @Override
+    public void propose(Duration delay, Supplier<Command> write) {}
     }
 
     private static Map<Long, Double> between(Series series, long from, long to, long now) {

@@ -1,11 +1,10 @@
 package dev.huck.runtime.apply;
 
+import dev.huck.common.SharedBudget;
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.TimerOutcomes;
-import dev.huck.raft.api.internal.SharedBudget;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.runtime.blocking.BlockedCommandWaker;
 import dev.huck.runtime.entry.CommandPosition;
@@ -85,9 +84,7 @@ public final class LogReplayer {
                     && (call.tag() != null
                             || !call.isEngineCommand()
                             || (InternalLogCommands.isTick(call.command())
-                                    && state.machine()
-                                            .capability(TimerOutcomes.class)
-                                            .isEmpty()));
+                                    && !SchemaTable.hasSchema(state.machine())));
             runner.run(call, context, null, runner.discardingGuard(), isReported ? replies : null);
             report(call.command(), runner.discardingGuard());
         });

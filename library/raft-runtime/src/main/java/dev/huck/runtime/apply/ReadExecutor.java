@@ -1,5 +1,6 @@
 package dev.huck.runtime.apply;
 
+import dev.huck.raft.api.redis.RedisHooks;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Consistency;
@@ -116,7 +117,7 @@ final class ReadExecutor {
             }
         }
         if (prefetched.size() > 1) {
-            state.machine().prefetch(prefetched);
+            RedisHooks.of(state.machine()).prefetch(prefetched);
         }
         prefetched.clear();
     }

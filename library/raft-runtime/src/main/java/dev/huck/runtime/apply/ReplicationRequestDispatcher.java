@@ -1,12 +1,12 @@
 package dev.huck.runtime.apply;
 
+import dev.huck.common.HashSlot;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Redirect;
-import dev.huck.raft.api.internal.HashSlot;
 import dev.huck.runtime.blocking.BlockedClients;
 import dev.huck.runtime.coverage.CoverageMark;
 import dev.huck.runtime.entry.EntryCommandReader;
@@ -321,7 +321,7 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
         CommandSpec spec = table.spec(command);
         int[] places = spec == null || spec.keySpecs().isEmpty()
                 ? new int[0]
-                : spec.keySpecs().get(0).places(command);
+                : command.keyPlaces(spec.keySpecs().get(0));
         return places.length == 0 ? 0 : HashSlot.of(command.bytes(places[0]));
     }
 

@@ -1,5 +1,6 @@
 package dev.huck.runtime.apply;
 
+import dev.huck.raft.api.SchemaAware;
 import dev.huck.runtime.cluster.Configuration;
 import dev.huck.runtime.disk.IoErrors;
 import dev.huck.runtime.entry.SchemaAnnouncement;
@@ -7,7 +8,6 @@ import dev.huck.runtime.env.EventThread;
 import dev.huck.runtime.env.NodeEnvironment;
 import dev.huck.runtime.machine.ReplicatedState;
 import dev.huck.runtime.process.VersionHold;
-import dev.huck.runtime.program.AddedState;
 import dev.huck.runtime.program.IncompatibleProgramException;
 import dev.huck.runtime.program.SchemaTable;
 import dev.huck.runtime.request.ConnectedClients;
@@ -181,7 +181,7 @@ final class SchemaGuard {
         }
         String ofCluster = environment.clusterSchema();
         if (ofCluster == null || ownSchema.isEmpty() || ofCluster.equals(ownSchema)) {
-            return AddedState.needsEarlierSchema(state.machine()) ? null : new SchemaAnnouncement(self, ownSchema);
+            return SchemaAware.of(state.machine()).needsEarlierSchema() ? null : new SchemaAnnouncement(self, ownSchema);
         }
         boolean isDue = !ofCluster.isEmpty() && table.needsAnnouncement(self, ofCluster);
         return isDue ? new SchemaAnnouncement(self, ofCluster) : null;

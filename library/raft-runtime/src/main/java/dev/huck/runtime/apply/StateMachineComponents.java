@@ -1,8 +1,8 @@
 package dev.huck.runtime.apply;
 
 import dev.huck.raft.api.Groups;
-import dev.huck.raft.api.NodeProblem;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.admin.NodeProblem;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.runtime.blocking.BlockedCommandWaker;
 import dev.huck.runtime.blocking.DeliveryAckSender;

@@ -1,17 +1,18 @@
 package dev.huck.runtime.apply;
 
+import dev.huck.raft.api.redis.RedisHooks;
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.VersionRange;
+import dev.huck.raft.api.admin.NodeStatus;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.api.spi.ReplySink;
-import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.runtime.comparison.StateComparer;
 import dev.huck.runtime.engine.ReplicatedMachine;
 import dev.huck.runtime.engine.Replicator;
@@ -438,7 +439,7 @@ public final class StateMachineRunner implements RequestOutcomes {
     }
 
     /** Turns tracking on for a connection; see {@link KeyTracker#start}. State machine thread only. */
-    public void startTracking(ReplyQueue replies, TrackingOptions tracking, Predicate<byte[]> mayRead) {
+    public void startTracking(ReplyQueue replies, RedisSession.TrackingOptions tracking, Predicate<byte[]> mayRead) {
         parts.keyTracker.start(replies, tracking, mayRead);
         parts.cacheWatchdog.start();
     }
@@ -566,7 +567,7 @@ public final class StateMachineRunner implements RequestOutcomes {
         if (parts.keyTracker.hasUnsentInvalidations()) {
             inbox.execute(() -> {}); // Reads have displaced keys from the tracking table; the next batch reports those.
         }
-        parts.pubSub.endBatch(state.machine().pubSubRefusal());
+        parts.pubSub.endBatch(RedisHooks.of(state.machine()).pubSubRefusal());
         parts.subscriberReporter.endBatch();
         parts.heap.endBatch();
         parts.applyBatcher.endBatch(positionChanged, hasWaitingClients());

@@ -1,7 +1,7 @@
 package dev.huck.runtime.apply;
 
 import dev.huck.raft.api.CommandException;
-import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.admin.NodeStatus;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.runtime.entry.EntryCommandReader;
 import dev.huck.runtime.entry.LogEntryCodec;

@@ -1,7 +1,7 @@
 package dev.huck.runtime.apply;
 
-import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.admin.NodeStatus;
 import dev.huck.runtime.engine.ClusterAdmin;
 import dev.huck.runtime.engine.EngineStatus;
 import dev.huck.runtime.user.AuthenticationUserTable;

@@ -1,6 +1,6 @@
 package dev.huck.runtime.backup;
 
-import dev.huck.raft.api.RestorePoint;
+import dev.huck.raft.api.admin.RestorePoint;
 import dev.huck.runtime.entry.LoggedEntryDecoder;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;

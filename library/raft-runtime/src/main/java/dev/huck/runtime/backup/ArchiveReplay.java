@@ -1,11 +1,11 @@
 package dev.huck.runtime.backup;
 
+import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
-import dev.huck.raft.api.DirectoryDamage;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.RestorePoint;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.admin.RestorePoint;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.runtime.apply.LogReplayer;
 import dev.huck.runtime.disk.FileSystemDisk;
@@ -59,7 +59,7 @@ final class ArchiveReplay {
     private boolean isPointFound;
     private long unflushedBytes;
     private long lastTerm;
-    private List<DirectoryDamage> damages = List.of();
+    private List<NodeDirectory.Damage> damages = List.of();
     private BooleanSupplier isCancelled = () -> false;
     private Consumer<Machine> check = machine -> {};
     private UnaryOperator<AclUserTable> users = UnaryOperator.identity();
@@ -253,7 +253,7 @@ final class ArchiveReplay {
     /** Finds the last command to replay, and verifies the log up to it. */
     private void findPoint(SnapshotInfo base) throws IOException {
         requireWhole(findEnd(base));
-        for (DirectoryDamage damage : damages) {
+        for (NodeDirectory.Damage damage : damages) {
             LOG.warn("{} is damaged at entry {}; using another copy of the log", damage.file(), damage.index());
         }
     }

@@ -1,6 +1,6 @@
 package dev.huck.runtime.backup;
 
-import dev.huck.raft.api.DirectoryDamage;
+import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.spi.LogEntry;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  * @param isBroken whether the run has ended at a gap or at damage, so that later entries exist or did exist
  * @param damages the damaged records that were met, including those of which another node has an intact copy
  */
-record ArchiveRun(long next, long resumesAt, boolean isBroken, List<DirectoryDamage> damages) {
+record ArchiveRun(long next, long resumesAt, boolean isBroken, List<NodeDirectory.Damage> damages) {
     /** Reads from an index until the visitor stops, the archive ends, or no node has the next entry. */
     static ArchiveRun read(ArchiveFolder archive, long from, ArchiveSegment.EntryVisitor visitor) throws IOException {
-        List<DirectoryDamage> damages = new ArrayList<>();
+        List<NodeDirectory.Damage> damages = new ArrayList<>();
         List<ArchiveSegment> damaged = new ArrayList<>();
         List<ArchiveSegment> segments = archive.segmentsFrom(from);
         LostEntryFilter filter = new LostEntryFilter(segments, from, visitor);

@@ -1,6 +1,6 @@
 package dev.huck.runtime.backup;
 
-import dev.huck.raft.api.DirectoryDamage;
+import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.runtime.entry.Checksums;
 import java.io.BufferedInputStream;
@@ -178,7 +178,7 @@ record ArchiveSegment(BackupPath file, long first, long writer) {
     }
 
     /** Describes the damage at which reading has ended. */
-    DirectoryDamage damage(End end) {
-        return new DirectoryDamage(file.name(), end.next(), end.next(), "the record is damaged");
+    NodeDirectory.Damage damage(End end) {
+        return new NodeDirectory.Damage(file.name(), end.next(), end.next(), "the record is damaged");
     }
 }

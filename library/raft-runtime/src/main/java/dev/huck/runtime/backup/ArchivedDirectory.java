@@ -2,7 +2,7 @@ package dev.huck.runtime.backup;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
-import dev.huck.raft.api.RestorePoint;
+import dev.huck.raft.api.admin.RestorePoint;
 import dev.huck.runtime.entry.EntryCommandReader;
 import dev.huck.runtime.entry.LogEntryCodec;
 import dev.huck.runtime.group.directory.DirectoryCommands;

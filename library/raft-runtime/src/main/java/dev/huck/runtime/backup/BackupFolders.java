@@ -1,7 +1,5 @@
 package dev.huck.runtime.backup;
 
-import dev.huck.raft.api.ArchiveCoverage;
-import dev.huck.raft.api.DirectoryDamage;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.NodeDirectory;
 import dev.huck.runtime.disk.IoErrors;
@@ -24,7 +22,7 @@ public final class BackupFolders {
 
     /** A backup of the default group is reported as incomplete if its cluster had other groups. */
     public static NodeDirectory openFile(BackupPath file) throws IOException {
-        List<DirectoryDamage> missing = new BackupSource(file)
+        List<NodeDirectory.Damage> missing = new BackupSource(file)
                 .groups().groups().values().stream()
                         .filter(GroupRecord::isReady)
                         .map(group -> damage(
@@ -59,7 +57,7 @@ public final class BackupFolders {
     private static NodeDirectory open(BackupSet set) throws IOException {
         BackupPath home = set.fileOf(Groups.DEFAULT);
         SortedMap<String, Supplier<NodeDirectory>> groups = new TreeMap<>();
-        List<DirectoryDamage> missing = new ArrayList<>();
+        List<NodeDirectory.Damage> missing = new ArrayList<>();
         for (GroupRecord group : new BackupSource(home).groups().groups().values()) {
             BackupPath file = set.fileOf(group.name());
             if (file.exists()) {
@@ -101,20 +99,20 @@ public final class BackupFolders {
     /** What a restore of all groups to the end would find. Computed once, when it is first needed. */
     private static final class ArchiveSummary {
         private final ArchiveFolder home;
-        private final List<DirectoryDamage> missing = new ArrayList<>();
-        private @Nullable ArchiveCoverage coverage;
+        private final List<NodeDirectory.Damage> missing = new ArrayList<>();
+        private NodeDirectory.@Nullable Coverage coverage;
         private boolean isComputed;
 
         ArchiveSummary(ArchiveFolder home) {
             this.home = home;
         }
 
-        List<DirectoryDamage> missing() {
+        List<NodeDirectory.Damage> missing() {
             compute();
             return missing;
         }
 
-        Optional<ArchiveCoverage> coverage() {
+        Optional<NodeDirectory.Coverage> coverage() {
             compute();
             return Optional.ofNullable(coverage);
         }
@@ -152,8 +150,8 @@ public final class BackupFolders {
         }
     }
 
-    private static DirectoryDamage damage(String group, String what) {
-        return new DirectoryDamage("group " + group, 0, 0, what);
+    private static NodeDirectory.Damage damage(String group, String what) {
+        return new NodeDirectory.Damage("group " + group, 0, 0, what);
     }
 
     /** Returns why a group's backup is not in the folder, and where it may be. */

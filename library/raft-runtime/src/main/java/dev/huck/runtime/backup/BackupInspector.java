@@ -1,7 +1,5 @@
 package dev.huck.runtime.backup;
 
-import dev.huck.raft.api.DirectoryChange;
-import dev.huck.raft.api.DirectoryDamage;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.NodeDirectory;
 import dev.huck.runtime.disk.IoErrors;
@@ -29,11 +27,11 @@ abstract class BackupInspector implements NodeDirectory {
     }
 
     /** Verifies a backup file. If the file is damaged, reports a damage of the given part and returns null. */
-    static @Nullable SnapshotInfo check(BackupPath file, String name, String part, Consumer<DirectoryDamage> damages) {
+    static @Nullable SnapshotInfo check(BackupPath file, String name, String part, Consumer<NodeDirectory.Damage> damages) {
         try (Disk.File open = file.open()) {
             return BackupFile.check(open, name).info();
         } catch (CorruptSnapshotException e) {
-            damages.accept(new DirectoryDamage(part, 0, 0, String.valueOf(e.getMessage())));
+            damages.accept(new NodeDirectory.Damage(part, 0, 0, String.valueOf(e.getMessage())));
             return null;
         } catch (IOException e) {
             throw IoErrors.startFailed(e);
@@ -41,22 +39,22 @@ abstract class BackupInspector implements NodeDirectory {
     }
 
     @Override
-    public DirectoryChange repair() {
+    public NodeDirectory.Change repair() {
         throw notANodeDirectory();
     }
 
     @Override
-    public DirectoryChange convert(String backend) {
+    public NodeDirectory.Change convert(String backend) {
         throw notANodeDirectory();
     }
 
     @Override
-    public DirectoryChange forceConfiguration() {
+    public NodeDirectory.Change forceConfiguration() {
         throw notANodeDirectory();
     }
 
     @Override
-    public DirectoryChange forceConfigurationBefore(long index, int ordinal) {
+    public NodeDirectory.Change forceConfigurationBefore(long index, int ordinal) {
         throw notANodeDirectory();
     }
 

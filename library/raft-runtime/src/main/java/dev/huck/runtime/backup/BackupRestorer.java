@@ -1,6 +1,6 @@
 package dev.huck.runtime.backup;
 
-import dev.huck.raft.api.internal.PathNames;
+import dev.huck.common.PathNames;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.HuckException;

@@ -1,10 +1,9 @@
 package dev.huck.runtime.backup;
 
-import java.time.Instant;
-import dev.huck.raft.api.ConfigurationInfo;
-import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.ConfigurationInfo;
+import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.runtime.disk.ContentFile;
 import dev.huck.runtime.disk.IoErrors;
 import dev.huck.runtime.engine.ClusterAdmin;
@@ -18,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package dev.huck.runtime.backup;
 
-import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.admin.NodeStatus;
 import dev.huck.runtime.engine.ClusterAdmin;
 import dev.huck.runtime.engine.EngineStatus.QuorumContact;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package dev.huck.runtime.backup;
 
 import dev.huck.raft.api.Groups;
-import dev.huck.raft.api.RestorePoint;
+import dev.huck.raft.api.admin.RestorePoint;
 import dev.huck.runtime.disk.IoErrors;
 import dev.huck.runtime.env.Disk;
 import dev.huck.runtime.group.directory.GroupDirectory;

@@ -2,7 +2,7 @@ package dev.huck.runtime.backup;
 
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Health;
-import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.admin.NodeStatus;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.runtime.disk.IoErrors;

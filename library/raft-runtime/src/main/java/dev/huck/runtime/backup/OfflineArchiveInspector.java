@@ -1,11 +1,6 @@
 package dev.huck.runtime.backup;
 
-import dev.huck.raft.api.ArchiveCoverage;
-import dev.huck.raft.api.DirectoryCheck;
-import dev.huck.raft.api.DirectoryDamage;
-import dev.huck.raft.api.DirectoryInfo;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.LoggedEntry;
 import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.runtime.cluster.Configuration;
@@ -40,11 +35,11 @@ final class OfflineArchiveInspector extends BackupInspector {
     }
 
     @Override
-    public DirectoryInfo info() {
-        List<DirectoryDamage> damages = new ArrayList<>();
-        List<DirectoryInfo.SnapshotFile> backups = new ArrayList<>();
-        DirectoryInfo.Log log = scan(damages::add, gap -> {}, backups::add).log();
-        return new DirectoryInfo(
+    public NodeDirectory.Info info() {
+        List<NodeDirectory.Damage> damages = new ArrayList<>();
+        List<NodeDirectory.Info.SnapshotFile> backups = new ArrayList<>();
+        NodeDirectory.Info.Log log = scan(damages::add, gap -> {}, backups::add).log();
+        return new NodeDirectory.Info(
                 archive.path().toString(),
                 true,
                 Optional.empty(),
@@ -56,17 +51,17 @@ final class OfflineArchiveInspector extends BackupInspector {
     }
 
     @Override
-    public DirectoryCheck verify(Consumer<DirectoryDamage> found) {
+    public NodeDirectory.Check verify(Consumer<NodeDirectory.Damage> found) {
         long[] damages = {0};
         Summary summary = scan(found.andThen(damage -> damages[0]++), found, backup -> {});
-        return new DirectoryCheck(summary.entries, summary.first, summary.last, summary.term, damages[0]);
+        return new NodeDirectory.Check(summary.entries, summary.first, summary.last, summary.term, damages[0]);
     }
 
     @Override
-    public Optional<ArchiveCoverage> coverage() {
+    public Optional<NodeDirectory.Coverage> coverage() {
         try {
             ArchiveEnd end = new ArchiveReplay(archive, null).findEnd();
-            return Optional.of(new ArchiveCoverage(end.time(), end.isRecorded()));
+            return Optional.of(new NodeDirectory.Coverage(end.time(), end.isRecorded()));
         } catch (IOException damaged) {
             return Optional.empty();
         }
@@ -100,9 +95,9 @@ final class OfflineArchiveInspector extends BackupInspector {
             }
         }
 
-        DirectoryInfo.Log log() {
+        NodeDirectory.Info.Log log() {
             Optional<Instant> time = entries == 0 ? Optional.empty() : Optional.of(LoggedEntryDecoder.time(stamp));
-            return new DirectoryInfo.Log("archive", first, last, term, time, bytes, 0);
+            return new NodeDirectory.Info.Log("archive", first, last, term, time, bytes, 0);
         }
     }
 
@@ -112,9 +107,9 @@ final class OfflineArchiveInspector extends BackupInspector {
      * @param mended receives the gaps that a later backup covers
      */
     private Summary scan(
-            Consumer<DirectoryDamage> damages,
-            Consumer<DirectoryDamage> mended,
-            Consumer<DirectoryInfo.SnapshotFile> backups) {
+            Consumer<NodeDirectory.Damage> damages,
+            Consumer<NodeDirectory.Damage> mended,
+            Consumer<NodeDirectory.Info.SnapshotFile> backups) {
         Summary summary = new Summary();
         try {
             List<SnapshotInfo> intact = new ArrayList<>();
@@ -126,16 +121,16 @@ final class OfflineArchiveInspector extends BackupInspector {
                     : intact.get(intact.size() - 1).position().index();
             BiConsumer<Long, Long> gaps = (from, through) -> {
                 if (through > covered) {
-                    damages.accept(new DirectoryDamage("archive", from, through, "missing"));
+                    damages.accept(new NodeDirectory.Damage("archive", from, through, "missing"));
                 } else if (!hasExpired(through)) {
-                    mended.accept(new DirectoryDamage("archive", from, through, MENDED));
+                    mended.accept(new NodeDirectory.Damage("archive", from, through, MENDED));
                 }
             };
             intact.forEach(info -> backups.accept(info.describe()));
             intact.stream().findFirst().ifPresent(summary::add);
 
             if (archive.backups().isEmpty()) {
-                damages.accept(new DirectoryDamage("archive", 0, 0, "there is no full backup"));
+                damages.accept(new NodeDirectory.Damage("archive", 0, 0, "there is no full backup"));
             }
             for (ArchiveSegment segment : archive.segments()) {
                 long next = Math.max(firstNeededIndex(), summary.last + 1);
@@ -165,7 +160,7 @@ final class OfflineArchiveInspector extends BackupInspector {
     }
 
     private static Optional<SnapshotInfo> checkUnlessDeleted(
-            ArchiveFolder.Backup backup, Consumer<DirectoryDamage> damages) {
+            ArchiveFolder.Backup backup, Consumer<NodeDirectory.Damage> damages) {
         String name = backup.file().name();
         try {
             return Optional.ofNullable(check(backup.file(), name, name, damages));
@@ -190,7 +185,7 @@ final class OfflineArchiveInspector extends BackupInspector {
     }
 
     @Override
-    public void read(long from, long to, Consumer<LoggedEntry> sink) {
+    public void read(long from, long to, Consumer<NodeDirectory.Entry> sink) {
         if (archive.segments().isEmpty()) {
             return;
         }

@@ -1,9 +1,6 @@
 package dev.huck.runtime.backup;
 
-import dev.huck.raft.api.DirectoryCheck;
-import dev.huck.raft.api.DirectoryDamage;
-import dev.huck.raft.api.DirectoryInfo;
-import dev.huck.raft.api.LoggedEntry;
+import dev.huck.raft.api.NodeDirectory;
 import dev.huck.runtime.cluster.Configuration;
 import dev.huck.runtime.snapshot.file.SnapshotStore.SnapshotInfo;
 import java.util.ArrayList;
@@ -22,11 +19,11 @@ final class OfflineBackupInspector extends BackupInspector {
     }
 
     @Override
-    public DirectoryInfo info() {
-        List<DirectoryDamage> damages = new ArrayList<>();
+    public NodeDirectory.Info info() {
+        List<NodeDirectory.Damage> damages = new ArrayList<>();
         SnapshotInfo info = check(file, file.toString(), "backup", damages::add);
         Configuration configuration = info == null ? Configuration.EMPTY : info.configuration();
-        return new DirectoryInfo(
+        return new NodeDirectory.Info(
                 file.toString(),
                 true,
                 Optional.empty(),
@@ -41,11 +38,11 @@ final class OfflineBackupInspector extends BackupInspector {
 
     /** Counts the entries whose effects the backup has. */
     @Override
-    public DirectoryCheck verify(Consumer<DirectoryDamage> found) {
+    public NodeDirectory.Check verify(Consumer<NodeDirectory.Damage> found) {
         SnapshotInfo info = check(file, file.toString(), "backup", found);
         return info == null
-                ? new DirectoryCheck(0, 0, 0, 0, 1)
-                : new DirectoryCheck(
+                ? new NodeDirectory.Check(0, 0, 0, 0, 1)
+                : new NodeDirectory.Check(
                         info.position().index(),
                         1,
                         info.position().index(),
@@ -54,7 +51,7 @@ final class OfflineBackupInspector extends BackupInspector {
     }
 
     @Override
-    public void read(long from, long to, Consumer<LoggedEntry> sink) {
+    public void read(long from, long to, Consumer<NodeDirectory.Entry> sink) {
         throw notANodeDirectory();
     }
 }

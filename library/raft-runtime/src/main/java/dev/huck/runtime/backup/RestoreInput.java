@@ -1,18 +1,18 @@
 package dev.huck.runtime.backup;
 
-import java.nio.file.Path;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.RestorePoint;
+import dev.huck.raft.api.admin.RestorePoint;
 import dev.huck.runtime.disk.FileSystemDisk;
 import dev.huck.runtime.disk.IoErrors;
 import dev.huck.runtime.logging.EngineLogger;
 import dev.huck.runtime.machine.MachineSource;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

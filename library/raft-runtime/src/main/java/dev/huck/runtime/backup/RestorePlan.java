@@ -1,8 +1,8 @@
 package dev.huck.runtime.backup;
 
-import dev.huck.raft.api.ArchiveCoverage;
+import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.Groups;
-import dev.huck.raft.api.RestorePoint;
+import dev.huck.raft.api.admin.RestorePoint;
 import dev.huck.runtime.disk.IoErrors;
 import dev.huck.runtime.entry.LoggedEntryDecoder;
 import dev.huck.runtime.group.directory.GroupDirectory;
@@ -193,8 +193,8 @@ final class RestorePlan {
     }
 
     /** Returns the time up to which the data of all groups that are restored from their archives is complete. */
-    ArchiveCoverage coverage() {
-        return new ArchiveCoverage(
+    NodeDirectory.Coverage coverage() {
+        return new NodeDirectory.Coverage(
                 LoggedEntryDecoder.time(completeUntil(ends.values().stream())),
                 ends.values().stream().allMatch(ArchiveEnd::isRecorded));
     }

@@ -1,6 +1,6 @@
 package dev.huck.runtime.backup;
 
-import dev.huck.raft.api.RestorePoint;
+import dev.huck.raft.api.admin.RestorePoint;
 import dev.huck.runtime.backup.SplitCommandParts.Part;
 import dev.huck.runtime.entry.LoggedEntryDecoder;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.huck.runtime.backup;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.RestorePoint;
+import dev.huck.raft.api.admin.RestorePoint;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.runtime.entry.LogEntryCodec;
 import dev.huck.runtime.entry.PartTag;

@@ -1,10 +1,10 @@
 package dev.huck.runtime.catalog;
 
-import dev.huck.raft.api.CommandArgument;
-import dev.huck.raft.api.CommandArgument.Kind;
 import dev.huck.raft.api.CommandSpec;
-import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.command.CommandArgument;
+import dev.huck.raft.api.command.CommandArgument.Kind;
+import dev.huck.raft.api.command.KeySpec;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;

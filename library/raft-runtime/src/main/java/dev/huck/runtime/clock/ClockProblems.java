@@ -1,6 +1,6 @@
 package dev.huck.runtime.clock;
 
-import dev.huck.raft.api.NodeProblem;
+import dev.huck.raft.api.admin.NodeProblem;
 import dev.huck.runtime.entry.LogEntryCodec;
 import dev.huck.runtime.env.ClusterClock;
 import dev.huck.runtime.process.ProblemSources;

@@ -1,10 +1,10 @@
 package dev.huck.runtime.cluster;
 
-import dev.huck.raft.api.ConfigurationInfo;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.VersionRange;
+import dev.huck.raft.api.admin.ConfigurationInfo;
 import dev.huck.runtime.cluster.Member.VotingStatus;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,8 +1,8 @@
 package dev.huck.runtime.cluster;
 
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.Role;
 import dev.huck.raft.api.VersionRange;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.Role;
 import java.util.OptionalLong;
 
 /**
@@ -186,17 +186,17 @@ public record Member(
                 storeId,
                 address,
                 switch (votingStatus) {
-                    case LEARNER -> dev.huck.raft.api.Voting.LEARNER;
-                    case JOINING, AWAITED -> dev.huck.raft.api.Voting.JOINING;
-                    case VOTER -> dev.huck.raft.api.Voting.VOTER;
-                    case LEAVING -> dev.huck.raft.api.Voting.LEAVING;
-                    case RETREATING -> dev.huck.raft.api.Voting.RETREATING;
-                    case INCOMING -> dev.huck.raft.api.Voting.INCOMING;
-                    case OUTGOING -> dev.huck.raft.api.Voting.OUTGOING;
-                    case DEMOTED -> dev.huck.raft.api.Voting.DEMOTED;
+                    case LEARNER -> dev.huck.raft.api.admin.Voting.LEARNER;
+                    case JOINING, AWAITED -> dev.huck.raft.api.admin.Voting.JOINING;
+                    case VOTER -> dev.huck.raft.api.admin.Voting.VOTER;
+                    case LEAVING -> dev.huck.raft.api.admin.Voting.LEAVING;
+                    case RETREATING -> dev.huck.raft.api.admin.Voting.RETREATING;
+                    case INCOMING -> dev.huck.raft.api.admin.Voting.INCOMING;
+                    case OUTGOING -> dev.huck.raft.api.admin.Voting.OUTGOING;
+                    case DEMOTED -> dev.huck.raft.api.admin.Voting.DEMOTED;
                 },
-                new VersionRange(versions.protocolMin(), versions.protocolMax()),
-                new VersionRange(versions.machineMin(), versions.machineMax()),
+                new MemberInfo.Versions(versions.protocolMin(), versions.protocolMax()),
+                new MemberInfo.Versions(versions.machineMin(), versions.machineMax()),
                 appliedIndex);
     }
 

@@ -1,7 +1,5 @@
 package dev.huck.runtime.command;
 
-import dev.huck.runtime.process.HuckVersion;
-import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -12,6 +10,7 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.spi.LiveSetting;
 import dev.huck.runtime.catalog.CommandCatalog;
 import dev.huck.runtime.connection.BuiltInCommandHandler;
@@ -25,6 +24,7 @@ import dev.huck.runtime.logging.AuditLog;
 import dev.huck.runtime.logging.EngineLogger;
 import dev.huck.runtime.machine.RecordingApplier;
 import dev.huck.runtime.metrics.ClientCounters;
+import dev.huck.runtime.process.HuckVersion;
 import dev.huck.runtime.process.ProcessResources;
 import dev.huck.runtime.redis.AclCommands;
 import dev.huck.runtime.redis.AclFileCommands;

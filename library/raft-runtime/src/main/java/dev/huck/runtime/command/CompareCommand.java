@@ -1,15 +1,15 @@
 package dev.huck.runtime.command;
 
-import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
-import dev.huck.raft.api.GroupInfo;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.admin.GroupInfo;
+import dev.huck.raft.api.Arity;
 import dev.huck.runtime.comparison.StateComparer;
 import dev.huck.runtime.connection.BuiltInCommandHandler;
 import dev.huck.runtime.connection.GroupChannel;

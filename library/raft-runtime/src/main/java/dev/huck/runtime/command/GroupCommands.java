@@ -1,17 +1,17 @@
 package dev.huck.runtime.command;
 
-import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.ClusterHealth;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
-import dev.huck.raft.api.GroupInfo;
-import dev.huck.raft.api.GroupPlacement;
-import dev.huck.raft.api.GroupRestore;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.api.RestorePoint;
+import dev.huck.raft.api.admin.GroupInfo;
+import dev.huck.raft.api.admin.GroupPlacement;
+import dev.huck.raft.api.admin.GroupRestore;
+import dev.huck.raft.api.admin.RestorePoint;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.spi.BackupStore;
 import dev.huck.runtime.connection.BuiltInCommandHandler;
 import dev.huck.runtime.connection.GroupChannel;

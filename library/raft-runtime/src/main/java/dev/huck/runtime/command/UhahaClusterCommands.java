@@ -1,15 +1,15 @@
 package dev.huck.runtime.command;
 
-import dev.huck.raft.api.Arity;
+import dev.huck.common.Glob;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.MembershipChange;
-import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.api.internal.Glob;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.MembershipChange;
+import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.Arity;
 import dev.huck.runtime.connection.BuiltInCommandHandler;
 import dev.huck.runtime.connection.GroupChannel;
 import dev.huck.runtime.engine.ClusterAdmin;

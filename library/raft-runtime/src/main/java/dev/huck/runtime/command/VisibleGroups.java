@@ -1,8 +1,8 @@
 package dev.huck.runtime.command;
 
-import dev.huck.raft.api.GroupInfo;
-import dev.huck.raft.api.GroupPlacement;
 import dev.huck.raft.api.Groups;
+import dev.huck.raft.api.admin.GroupInfo;
+import dev.huck.raft.api.admin.GroupPlacement;
 import dev.huck.runtime.user.AclUser;
 import java.util.List;
 import java.util.Optional;

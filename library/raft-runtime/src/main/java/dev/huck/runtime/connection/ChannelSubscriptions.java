@@ -1,9 +1,9 @@
 package dev.huck.runtime.connection;
 
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.spi.ReplySink;
-import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.runtime.apply.StateMachineRunner;
 import dev.huck.runtime.group.directory.RedisClusterNode;
 import dev.huck.runtime.memory.ClientMemoryBudget;
@@ -116,7 +116,7 @@ final class ChannelSubscriptions {
      *
      * @param principal returns the client's user; null for a client with all permissions
      */
-    void track(@Nullable TrackingOptions options, Supplier<@Nullable ConnectionPrincipal> principal) {
+    void track(RedisSession.@Nullable TrackingOptions options, Supplier<@Nullable ConnectionPrincipal> principal) {
         if (options == null) {
             stopTracking();
             pipeline.reply(ReplySink::ok);

@@ -1,5 +1,8 @@
 package dev.huck.runtime.connection;
 
+import dev.huck.raft.api.redis.RedisHooks;
+import dev.huck.raft.api.redis.RedisSession;
+import dev.huck.common.PermissionHolder;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
@@ -8,13 +11,9 @@ import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.api.internal.PermissionHolder;
 import dev.huck.raft.api.spi.ClientConnection;
-import dev.huck.raft.api.spi.PeerQuerySession;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.api.spi.Session;
-import dev.huck.raft.api.spi.SessionDetails;
-import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.runtime.apply.StateMachineRunner;
 import dev.huck.runtime.apply.StateMachineStartup;
 import dev.huck.runtime.engine.ConnectionMemoryView;
@@ -39,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * thread only, unless stated otherwise.
  */
 public final class ClientSession
-        implements Session, PeerQuerySession, ConnectionMemoryView, ConnectionRegistry.RegisteredSession {
+        implements RedisSession, ConnectionMemoryView, ConnectionRegistry.RegisteredSession {
     private static final String NO_TRACKING_ERROR =
             "ERR client side caching is not supported by this application: CLIENT TRACKING can only be OFF";
 
@@ -541,7 +540,7 @@ public final class ClientSession
             throw new CommandException("ERR SELECT is not allowed in cluster mode");
         }
         Machine machine = current.machine();
-        boolean exists = database == 0 || (database > 0 && machine != null && database < machine.databases());
+        boolean exists = database == 0 || (database > 0 && machine != null && database < RedisHooks.of(machine).databases());
         if (exists) {
             selection.setDatabaseRefused(false);
             settings = settings.withDatabase(database);
@@ -575,7 +574,7 @@ public final class ClientSession
     }
 
     @Override
-    public boolean track(@Nullable TrackingOptions options) {
+    public boolean track(RedisSession.@Nullable TrackingOptions options) {
         ClientChannels current = channelsFor(null);
         Machine machine = current.machine();
         if (options != null && (machine == null || !machine.reportsKeys())) {
@@ -623,7 +622,7 @@ public final class ClientSession
     }
 
     @Override
-    public SessionDetails details() {
+    public RedisSession.Details details() {
         return home.details(settings.isNoTouch());
     }
 

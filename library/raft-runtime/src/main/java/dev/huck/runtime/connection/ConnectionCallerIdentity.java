@@ -1,5 +1,6 @@
 package dev.huck.runtime.connection;
 
+import dev.huck.raft.api.redis.RedisCaller;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The state machine's view of a client, as of the command that is being routed. Connection's thread only, unless stated
  * otherwise.
  */
-public final class ConnectionCallerIdentity implements Caller {
+public final class ConnectionCallerIdentity implements Caller, RedisCaller {
     private final ClientConnection connection;
     private final ReplyQueue replies;
     private final StateMachineRunner runner;
@@ -177,12 +178,6 @@ public final class ConnectionCallerIdentity implements Caller {
         int chosen = settings.database();
         wasInspected |= chosen != 0;
         return chosen;
-    }
-
-    @Override
-    public boolean subscribes() {
-        wasInspected = true;
-        return replies.subscribes();
     }
 
     @Override

@@ -1,7 +1,7 @@
 package dev.huck.runtime.connection;
 
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Client;
-import dev.huck.raft.api.spi.SessionDetails;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,7 +25,7 @@ public final class ConnectionRegistry {
         boolean isBlockedInGroup();
 
         /** Returns the client's subscriptions and transaction. Thread-safe. */
-        SessionDetails details();
+        RedisSession.Details details();
 
         /** Disconnects the client if its user was deleted or has lost a subscribed channel. State machine thread only. */
         void recheckPermissions();
@@ -61,7 +61,7 @@ public final class ConnectionRegistry {
     }
 
     /** Returns the details of all connected clients. */
-    public List<SessionDetails> details() {
+    public List<RedisSession.Details> details() {
         return aclClients.stream().map(RegisteredClient::details).toList();
     }
 

@@ -1,7 +1,7 @@
 package dev.huck.runtime.connection;
 
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.ReadOptions;
-import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.runtime.user.ConnectionPrincipal.Login;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +26,7 @@ public record ConnectionSettings(
         boolean isNoTouch,
         boolean isCacheable,
         ReadOptions reads,
-        @Nullable TrackingOptions tracking) {
+        RedisSession.@Nullable TrackingOptions tracking) {
     /** The settings of a new client with all permissions. */
     static final ConnectionSettings INITIAL =
             new ConnectionSettings(null, "", 2, 0, false, true, ReadOptions.DEFAULT, null);
@@ -60,7 +60,7 @@ public record ConnectionSettings(
         return new ConnectionSettings(login, name, protocol, database, isNoTouch, isCacheable, value, tracking);
     }
 
-    ConnectionSettings withTracking(@Nullable TrackingOptions value) {
+    ConnectionSettings withTracking(RedisSession.@Nullable TrackingOptions value) {
         return new ConnectionSettings(login, name, protocol, database, isNoTouch, isCacheable, reads, value);
     }
 

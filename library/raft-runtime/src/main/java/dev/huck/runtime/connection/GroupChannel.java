@@ -1,6 +1,8 @@
 package dev.huck.runtime.connection;
 
-import dev.huck.raft.api.Caller;
+import dev.huck.raft.api.redis.RedisCaller;
+import dev.huck.raft.api.redis.RedisHooks;
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
@@ -10,8 +12,6 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
-import dev.huck.raft.api.spi.SessionDetails;
-import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.runtime.apply.StateMachineRunner;
 import dev.huck.runtime.apply.StateMachineStartup;
 import dev.huck.runtime.entry.CommandOrigin;
@@ -222,7 +222,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
     /** Tells the state machine that the node answers a command of a client in a database. */
     void reportDatabase(int database, String command) {
         if (database != 0) {
-            context.machine().databaseUsed(caller, database, command);
+            RedisHooks.of(context.machine()).databaseUsed(caller, database, command);
         }
     }
 
@@ -275,11 +275,11 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
     }
 
     private boolean isQueuedByMachine(Command command, CommandLookup lookup) {
-        return !lookup.hasFlag("never_queued") && context.machine().takes(caller, command);
+        return !lookup.hasFlag("never_queued") && RedisHooks.of(context.machine()).takes(caller, command);
     }
 
     private void refuse(Command command, CommandLookup lookup, String refusal) {
-        context.machine().refused(caller);
+        RedisHooks.of(context.machine()).refused(caller);
         if (!lookup.isFound()) {
             boolean isDeclared = context.machine().commands().contains(command.name());
             if (!isDeclared && caller.isLoggedIn() && !queuer.isRecognized(command)) {
@@ -521,7 +521,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
     }
 
     /** Turns tracking on, or off for null, and replies. */
-    public void track(@Nullable TrackingOptions options) {
+    public void track(RedisSession.@Nullable TrackingOptions options) {
         subscriptions.track(options, caller::principal);
     }
 
@@ -595,14 +595,14 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
     }
 
     @Override
-    public SessionDetails details() {
+    public RedisSession.Details details() {
         return details(caller.isNoTouch());
     }
 
-    SessionDetails details(boolean isNoTouch) {
+    RedisSession.Details details(boolean isNoTouch) {
         ClientSubscriptions.Counts counts = subscriptions.counts();
-        Caller.Transaction transaction = caller.transaction();
-        return new SessionDetails(
+        RedisCaller.Transaction transaction = caller.transaction();
+        return new RedisSession.Details(
                 counts.channels(),
                 counts.patterns(),
                 counts.shardChannels(),
@@ -636,7 +636,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
 
     /** Returns the Redis version that matches the commands that the cluster has enabled. Thread-safe. */
     public String redisVersion() {
-        return context.machine().redisVersion(runner.startup().versionInUse());
+        return RedisHooks.of(context.machine()).redisVersion(runner.startup().versionInUse());
     }
 
     @Override

@@ -5,7 +5,7 @@ import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Health;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.MembershipChange;
+import dev.huck.raft.api.admin.MembershipChange;
 import dev.huck.runtime.engine.ClusterHealthSource;
 import dev.huck.runtime.group.directory.RedisClusterNode;
 import dev.huck.runtime.user.Authenticator;

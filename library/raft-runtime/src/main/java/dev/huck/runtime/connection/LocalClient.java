@@ -1,15 +1,15 @@
 package dev.huck.runtime.connection;
 
+import dev.huck.common.DeadlockCheckedFuture;
+import dev.huck.common.FeedReads;
+import dev.huck.common.ForwardingAware;
+import dev.huck.common.PermissionHolder;
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.internal.DeadlockCheckedFuture;
-import dev.huck.raft.api.internal.FeedReads;
-import dev.huck.raft.api.internal.ForwardingAware;
-import dev.huck.raft.api.internal.PermissionHolder;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.runtime.apply.StateMachineRunner;

@@ -1,5 +1,6 @@
 package dev.huck.runtime.connection;
 
+import dev.huck.common.PermissionHolder;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
@@ -9,7 +10,6 @@ import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.ShortReads;
-import dev.huck.raft.api.internal.PermissionHolder;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
 import dev.huck.runtime.apply.StateMachineRunner;

@@ -2,7 +2,7 @@ package dev.huck.runtime.connection;
 
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.MembershipChange;
+import dev.huck.raft.api.admin.MembershipChange;
 import dev.huck.runtime.engine.ClusterAdmin;
 import dev.huck.runtime.machine.CurrentStateMachineHolder;
 import dev.huck.runtime.memory.ClientMemoryBudget;

@@ -1,7 +1,7 @@
 package dev.huck.runtime.disk;
 
 import dev.huck.raft.api.HuckException.StartFailed;
-import dev.huck.raft.api.spi.ProcessLocks;
+import dev.huck.raft.api.internal.ProcessLocks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

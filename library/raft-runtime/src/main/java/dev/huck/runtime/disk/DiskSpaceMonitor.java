@@ -1,7 +1,7 @@
 package dev.huck.runtime.disk;
 
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.NodeEvent;
+import dev.huck.raft.api.admin.NodeEvent;
 import dev.huck.runtime.env.DiskSpace;
 import dev.huck.runtime.env.EventThread;
 import dev.huck.runtime.env.NodeEnvironment;

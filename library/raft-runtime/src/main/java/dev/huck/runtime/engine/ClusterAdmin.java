@@ -2,9 +2,9 @@ package dev.huck.runtime.engine;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.MembershipChange;
-import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.MembershipChange;
+import dev.huck.raft.api.admin.NodeStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package dev.huck.runtime.engine;
 
 import dev.huck.raft.api.ClusterHealth;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.VersionStatus;
+import dev.huck.raft.api.admin.VersionStatus;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;

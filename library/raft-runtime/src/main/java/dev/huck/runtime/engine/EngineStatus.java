@@ -4,7 +4,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an engine knows about its node beyond the {@link dev.huck.raft.api.NodeStatus}, for health checks and reports.
+ * What an engine knows about its node beyond the {@link dev.huck.raft.api.admin.NodeStatus}, for health checks and reports.
  *
  * @param isStopping whether the node was asked to shut down; it serves its clients until they have disconnected
  * @param bootstrapStatus tells operators which nodes are missing to bootstrap a cluster; empty if none is awaited

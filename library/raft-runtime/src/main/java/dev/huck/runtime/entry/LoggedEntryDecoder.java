@@ -1,8 +1,8 @@
 package dev.huck.runtime.entry;
 
+import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.LoggedEntry;
-import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.admin.MemberInfo;
 import dev.huck.raft.api.spi.LogEntry;
 import java.time.Instant;
 import java.util.List;
@@ -19,16 +19,16 @@ public final class LoggedEntryDecoder {
         return Instant.ofEpochSecond(Math.floorDiv(stamp, NANOS), Math.floorMod(stamp, NANOS));
     }
 
-    public static LoggedEntry of(LogEntry entry) {
+    public static NodeDirectory.Entry of(LogEntry entry) {
         byte[] payload = entry.payload();
         try {
             Instant time = time(LogEntryCodec.wallStamp(payload));
             return switch (LogEntryCodec.type(payload)) {
-                case LogEntryCodec.NOOP -> intact(entry, LoggedEntry.Type.NOOP, time, List.of(), List.of());
+                case LogEntryCodec.NOOP -> intact(entry, NodeDirectory.Entry.Type.NOOP, time, List.of(), List.of());
                 case LogEntryCodec.COMMANDS ->
-                    intact(entry, LoggedEntry.Type.COMMANDS, time, LogEntryCodec.commands(payload), List.of());
+                    intact(entry, NodeDirectory.Entry.Type.COMMANDS, time, LogEntryCodec.commands(payload), List.of());
                 case LogEntryCodec.CONFIGURATION ->
-                    intact(entry, LoggedEntry.Type.CONFIGURATION, time, List.of(), members(entry));
+                    intact(entry, NodeDirectory.Entry.Type.CONFIGURATION, time, List.of(), members(entry));
                 default ->
                     damaged(
                             entry.index(),
@@ -40,9 +40,9 @@ public final class LoggedEntryDecoder {
         }
     }
 
-    private static LoggedEntry intact(
-            LogEntry entry, LoggedEntry.Type type, Instant time, List<Command> commands, List<MemberInfo> members) {
-        return new LoggedEntry(entry.index(), entry.term(), type, time, commands, members, "");
+    private static NodeDirectory.Entry intact(
+            LogEntry entry, NodeDirectory.Entry.Type type, Instant time, List<Command> commands, List<MemberInfo> members) {
+        return new NodeDirectory.Entry(entry.index(), entry.term(), type, time, commands, members, "");
     }
 
     private static List<MemberInfo> members(LogEntry entry) {
@@ -51,7 +51,7 @@ public final class LoggedEntryDecoder {
                 .toList();
     }
 
-    public static LoggedEntry damaged(long index, String what) {
-        return new LoggedEntry(index, 0, LoggedEntry.Type.DAMAGED, Instant.EPOCH, List.of(), List.of(), what);
+    public static NodeDirectory.Entry damaged(long index, String what) {
+        return new NodeDirectory.Entry(index, 0, NodeDirectory.Entry.Type.DAMAGED, Instant.EPOCH, List.of(), List.of(), what);
     }
 }

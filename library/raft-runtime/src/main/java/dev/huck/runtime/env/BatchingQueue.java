@@ -1,6 +1,6 @@
 package dev.huck.runtime.env;
 
-import dev.huck.raft.api.internal.DeferringThread;
+import dev.huck.common.DeferringThread;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -1,8 +1,8 @@
 package dev.huck.runtime.forwarding;
 
+import dev.huck.common.SharedBudget;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.ReadOptions;
-import dev.huck.raft.api.internal.SharedBudget;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.runtime.blocking.BlockedCommandReplyCache;
 import dev.huck.runtime.entry.CommandOrigin;

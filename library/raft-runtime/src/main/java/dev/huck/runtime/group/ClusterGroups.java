@@ -1,17 +1,16 @@
 package dev.huck.runtime.group;
 
+import dev.huck.common.DeadlockCheckedFuture;
+import dev.huck.common.PathNames;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.ClusterHealth;
-import dev.huck.raft.api.GroupInfo;
-import dev.huck.raft.api.GroupPlacement;
-import dev.huck.raft.api.GroupRestore;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.Node;
-import dev.huck.raft.api.internal.DeadlockCheckedFuture;
+import dev.huck.raft.api.admin.GroupInfo;
+import dev.huck.raft.api.admin.GroupPlacement;
+import dev.huck.raft.api.admin.GroupRestore;
 import dev.huck.raft.api.internal.GroupNames;
-import dev.huck.raft.api.internal.PathNames;
 import dev.huck.runtime.apply.StateMachineRunner;
 import dev.huck.runtime.connection.ClientKind;
 import dev.huck.runtime.connection.ClientSession;
@@ -120,7 +119,7 @@ record ClusterGroups(GroupHost host) implements Groups {
     }
 
     @Override
-    public Runnable listen(String name, String channel, MessageListener listener) {
+    public Runnable listen(String name, String channel, Node.MessageListener listener) {
         RunningReplica home = home();
         return new ChannelSubscription(
                         client -> new ClientSession(client, home.context(), home.runner(), ClientKind.EXTERNAL, null),

@@ -1,10 +1,10 @@
 package dev.huck.runtime.group;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.GroupRestore;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.admin.GroupRestore;
+import dev.huck.raft.api.admin.MemberInfo;
 import dev.huck.raft.api.internal.GroupNames;
 import dev.huck.runtime.engine.ClusterAdmin;
 import dev.huck.runtime.env.EventThread;

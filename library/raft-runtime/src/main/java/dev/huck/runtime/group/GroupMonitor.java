@@ -1,9 +1,9 @@
 package dev.huck.runtime.group;
 
 import dev.huck.raft.api.ClusterHealth;
-import dev.huck.raft.api.GroupPlacement;
 import dev.huck.raft.api.Health;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.GroupPlacement;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.api.internal.GroupNames;
 import dev.huck.runtime.group.directory.GroupRecord;
 import dev.huck.runtime.group.directory.ReplicaRecord;
@@ -214,7 +214,7 @@ public final class GroupMonitor {
     }
 
     /**
-     * Returns the sizes of the replicas for this node's {@link dev.huck.raft.api.MemberReport}. The caller is the event
+     * Returns the sizes of the replicas for this node's {@link dev.huck.raft.api.admin.MemberReport}. The caller is the event
      * loop, so the figures are those that the previous call has had collected on the thread for groups.
      */
     Map<String, Long> figures() {

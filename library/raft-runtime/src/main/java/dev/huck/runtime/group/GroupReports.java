@@ -1,10 +1,10 @@
 package dev.huck.runtime.group;
 
-import dev.huck.raft.api.GroupInfo;
-import dev.huck.raft.api.GroupPlacement;
 import dev.huck.raft.api.Groups;
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.admin.GroupInfo;
+import dev.huck.raft.api.admin.GroupPlacement;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.NodeStatus;
 import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.group.directory.GroupRecord;
 import dev.huck.runtime.group.placement.PlacementPlanner;

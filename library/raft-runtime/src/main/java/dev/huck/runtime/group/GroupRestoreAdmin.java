@@ -1,13 +1,13 @@
 package dev.huck.runtime.group;
 
-import dev.huck.runtime.backup.BackupPath;
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.GroupRestore;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.NodeStatus;
-import dev.huck.raft.api.RestorePoint;
+import dev.huck.raft.api.admin.GroupRestore;
+import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.RestorePoint;
 import dev.huck.raft.api.internal.GroupNames;
+import dev.huck.runtime.backup.BackupPath;
 import dev.huck.runtime.backup.GroupBackupFinder;
 import dev.huck.runtime.disk.IoErrors;
 import dev.huck.runtime.group.directory.DirectoryCommands;

@@ -2,8 +2,8 @@ package dev.huck.runtime.group;
 
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.NodeStatus;
 import dev.huck.raft.api.spi.Lane;
 import dev.huck.runtime.env.EventThread;
 import dev.huck.runtime.group.connection.GroupEndpoint;

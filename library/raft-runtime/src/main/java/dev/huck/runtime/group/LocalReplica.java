@@ -2,8 +2,8 @@ package dev.huck.runtime.group;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.NodeStatus;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.runtime.disk.IoErrors;
 import dev.huck.runtime.env.ReplicaIdentity;
 import dev.huck.runtime.group.connection.ReplicaEndpoint;

@@ -1,5 +1,6 @@
 package dev.huck.runtime.group;
 
+import dev.huck.raft.api.redis.RedisHooks;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
 import java.util.Locale;
@@ -18,7 +19,7 @@ final class NodeCommands {
             case "config" ->
                 command.count() < 2
                         || selected == null
-                        || !selected.settings().containsKey(command.string(1).toLowerCase(Locale.ROOT));
+                        || !RedisHooks.of(selected).settings().containsKey(command.string(1).toLowerCase(Locale.ROOT));
             default -> false;
         };
     }

@@ -1,12 +1,11 @@
 package dev.huck.runtime.group;
 
-import dev.huck.runtime.process.HuckVersion;
 import dev.huck.raft.api.ClusterHealth;
 import dev.huck.raft.api.ClusterHealth.NodeDetails;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Health;
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.NodeStatus;
 import dev.huck.raft.api.spi.Lane;
 import dev.huck.runtime.apply.StatePersistence;
 import dev.huck.runtime.cluster.Member.SupportedVersions;
@@ -19,6 +18,7 @@ import dev.huck.runtime.health.NodeReport;
 import dev.huck.runtime.health.ProgramReport;
 import dev.huck.runtime.health.ReadinessCheck;
 import dev.huck.runtime.health.ReplicaState;
+import dev.huck.runtime.process.HuckVersion;
 import dev.huck.runtime.process.VersionHold;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,8 +1,8 @@
 package dev.huck.runtime.group;
 
 import dev.huck.raft.api.Health;
-import dev.huck.raft.api.NodeStatus;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.runtime.group.directory.GroupRecord;
 import dev.huck.runtime.group.directory.ReplicaRecord;
 import dev.huck.runtime.health.ReadinessCheck;

@@ -1,7 +1,7 @@
 package dev.huck.runtime.group;
 
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.admin.NodeStatus;
 import dev.huck.runtime.coverage.CoverageMark;
 import dev.huck.runtime.disk.IoErrors;
 import dev.huck.runtime.engine.ClusterAdmin;

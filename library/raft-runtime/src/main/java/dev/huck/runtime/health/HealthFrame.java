@@ -1,7 +1,7 @@
 package dev.huck.runtime.health;
 
 import dev.huck.raft.api.ClusterHealth.NodeDetails;
-import dev.huck.raft.api.NodeProblem;
+import dev.huck.raft.api.admin.NodeProblem;
 import dev.huck.runtime.entry.Checksums;
 import dev.huck.runtime.group.directory.GroupDirectoryCodec;
 import dev.huck.runtime.group.env.GroupFrames;

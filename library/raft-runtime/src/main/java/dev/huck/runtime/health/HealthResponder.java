@@ -1,7 +1,7 @@
 package dev.huck.runtime.health;
 
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.NodeStatus;
 import dev.huck.runtime.env.EventThread;
 import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.health.HealthFrame.Detour;

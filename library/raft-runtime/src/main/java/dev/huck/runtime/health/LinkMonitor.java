@@ -1,6 +1,6 @@
 package dev.huck.runtime.health;
 
-import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.admin.MemberInfo;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.huck.runtime.health;
 
-import dev.huck.raft.api.NodeProblem;
+import dev.huck.raft.api.admin.NodeProblem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package dev.huck.runtime.health;
 
 import dev.huck.raft.api.Groups;
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.NodeStatus;
-import dev.huck.raft.api.VersionStatus;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.VersionStatus;
 import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.process.VersionHold.Reason;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.huck.runtime.health;
 
 import dev.huck.raft.api.ClusterHealth.NodeDetails;
-import dev.huck.raft.api.NodeProblem;
+import dev.huck.raft.api.admin.NodeProblem;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package dev.huck.runtime.health;
 
 import dev.huck.raft.api.ClusterHealth;
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.NodeStatus;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

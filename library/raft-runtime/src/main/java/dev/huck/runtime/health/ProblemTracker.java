@@ -2,8 +2,8 @@ package dev.huck.runtime.health;
 
 import dev.huck.raft.api.ClusterHealth;
 import dev.huck.raft.api.ClusterHealth.NodeHealth;
-import dev.huck.raft.api.NodeProblem;
 import dev.huck.raft.api.ProblemEvent;
+import dev.huck.raft.api.admin.NodeProblem;
 import dev.huck.raft.api.internal.GroupNames;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,5 @@
 package dev.huck.runtime.health;
 
-import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
@@ -8,9 +7,10 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Health;
 import dev.huck.raft.api.Health.Check;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.Role;
+import dev.huck.raft.api.Arity;
 import dev.huck.runtime.apply.StateMachineRunner;
 import dev.huck.runtime.connection.BuiltInCommandHandler;
 import dev.huck.runtime.engine.ClusterAdmin;

@@ -2,8 +2,8 @@ package dev.huck.runtime.health;
 
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Health;
-import dev.huck.raft.api.NodeProblem;
-import dev.huck.raft.api.NodeProblem.Kind;
+import dev.huck.raft.api.admin.NodeProblem;
+import dev.huck.raft.api.admin.NodeProblem.Kind;
 import dev.huck.runtime.apply.StateMachineRunner;
 import dev.huck.runtime.disk.SlowSyncDetector;
 import dev.huck.runtime.engine.ClusterAdmin;

@@ -2,9 +2,9 @@ package dev.huck.runtime.health;
 
 import dev.huck.raft.api.ClusterHealth;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.NodeStatus;
-import dev.huck.raft.api.VersionStatus;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.VersionStatus;
 import dev.huck.runtime.env.EventThread;
 import dev.huck.runtime.logging.EngineLogger;
 import dev.huck.runtime.process.VersionHold;

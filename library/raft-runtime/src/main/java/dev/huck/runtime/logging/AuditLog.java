@@ -1,12 +1,12 @@
 package dev.huck.runtime.logging;
 
-import dev.huck.raft.api.internal.PathNames;
+import dev.huck.common.PathNames;
+import dev.huck.common.Texts;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.internal.Texts;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

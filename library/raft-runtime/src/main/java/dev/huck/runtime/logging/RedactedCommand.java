@@ -1,7 +1,7 @@
 package dev.huck.runtime.logging;
 
+import dev.huck.common.Texts;
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.internal.Texts;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Set;

@@ -1,7 +1,8 @@
 package dev.huck.runtime.machine;
 
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.redis.RedisWriteContext;
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.Permission;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.runtime.blocking.state.BlockedCommand;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Holds the log position, time and random generator of the write that is being applied, and collects the write's
  * signals, messages and request to block. One instance is reused for all commands.
  */
-public final class AppliedWriteContext implements WriteContext {
+public final class AppliedWriteContext implements RedisWriteContext {
     /** A blocking command with this timeout or a longer timeout blocks without a time limit. */
     private static final Duration MAX_BLOCK_TIMEOUT = Duration.ofDays(36_500);
 
@@ -260,9 +261,9 @@ public final class AppliedWriteContext implements WriteContext {
     }
 
     @Override
-    public Permission permission(@Nullable String user, Command command, boolean isTried) {
+    public WriteContext.Permission permission(@Nullable String user, Command command, boolean isTried) {
         return permissions == null
-                ? WriteContext.super.permission(user, command, isTried)
+                ? (user == null ? Permission.GRANTED : Permission.COMMAND_DENIED)
                 : permissions.check(user, command, isTried);
     }
 
@@ -375,7 +376,8 @@ public final class AppliedWriteContext implements WriteContext {
         if (counts.isEnabled()) {
             counts.answerPubSub(pubsub, reply);
         } else {
-            WriteContext.super.answerPubSub(pubsub, reply);
+            throw new CommandException(
+                    "ERR subscribers can't be counted here until all members speak peer protocol 4: update them first");
         }
     }
 
@@ -455,5 +457,28 @@ public final class AppliedWriteContext implements WriteContext {
     @Override
     public void ranInScript(Command command, int database, @Nullable String error) {
         observer.ranInScript(command, database, error);
+    }
+
+    @Override
+    public long appliedNanos() {
+        return nanos();
+    }
+
+    @Override
+    public long clock() {
+        return nanos();
+    }
+
+    @Override
+    public boolean isPast(long nanos) {
+        return nanos <= nanos();
+    }
+
+    @Override
+    public void propose(Duration delay, Supplier<Command> write) {}
+
+    @Override
+    public boolean isNoTouch() {
+        return false;
     }
 }

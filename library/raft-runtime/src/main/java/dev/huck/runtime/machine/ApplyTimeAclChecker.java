@@ -1,9 +1,9 @@
 package dev.huck.runtime.machine;
 
+import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Groups;
-import dev.huck.raft.api.Permission;
 import dev.huck.runtime.user.AclDenial;
 import dev.huck.runtime.user.AclRuleException;
 import dev.huck.runtime.user.AclRuleParser;
@@ -42,14 +42,14 @@ public final class ApplyTimeAclChecker {
         this.authenticator = authenticator;
     }
 
-    Permission check(@Nullable String name, Command command, boolean isTried) {
+    WriteContext.Permission check(@Nullable String name, Command command, boolean isTried) {
         CommandSpec spec = nodeCommands.apply(command);
         spec = spec == null ? state.machine().commands().spec(command) : spec;
         if (spec == null) {
-            return Permission.UNKNOWN_COMMAND;
+            return WriteContext.Permission.UNKNOWN_COMMAND;
         }
         if (name == null || spec.flags().contains("no_auth")) {
-            return Permission.GRANTED;
+            return WriteContext.Permission.GRANTED;
         }
         int space = name.indexOf(' ');
         AclUser user = space < 0 ? state.users().get(name) : loggedUser(name);
@@ -57,15 +57,15 @@ public final class ApplyTimeAclChecker {
         // A deleted user is treated as a new user, who has no permissions.
         AclDenial denial = (user == null ? AclUser.NEW : user).check(spec, command, scope);
         if (denial == null) {
-            return Permission.GRANTED;
+            return WriteContext.Permission.GRANTED;
         }
         if (isTried) {
             authenticator.recordScriptDenial(denial, space < 0 ? name : name.substring(0, space));
         }
         return switch (denial.reason()) {
-            case COMMAND, GROUP, AUTH -> Permission.COMMAND_DENIED;
-            case KEY, KEY_PREFIX -> Permission.KEY_DENIED;
-            case CHANNEL -> Permission.CHANNEL_DENIED;
+            case COMMAND, GROUP, AUTH -> WriteContext.Permission.COMMAND_DENIED;
+            case KEY, KEY_PREFIX -> WriteContext.Permission.KEY_DENIED;
+            case CHANNEL -> WriteContext.Permission.CHANNEL_DENIED;
         };
     }
 

@@ -1,9 +1,9 @@
 package dev.huck.runtime.machine;
 
+import dev.huck.common.SharedBudget;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Responder;
 import dev.huck.raft.api.Sharding;
-import dev.huck.raft.api.internal.SharedBudget;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.runtime.blocking.state.BlockedCommand;
 import dev.huck.runtime.blocking.state.PendingSignals;

@@ -1,7 +1,7 @@
 package dev.huck.runtime.machine;
 
+import dev.huck.raft.api.redis.RedisReadContext;
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.ReadContext;
 import java.time.Duration;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  * The context of a read: the log position and time after the last applied command, which may be in the middle of an
  * entry. The context also records how the read has used the time. State machine thread only.
  */
-public final class CurrentReadContext implements ReadContext {
+public final class CurrentReadContext implements RedisReadContext {
     final ExecutionObserver observer = new ExecutionObserver();
     boolean isNoTouch;
     BiConsumer<Duration, Supplier<Command>> proposals = (delay, write) -> {};

@@ -1,9 +1,9 @@
 package dev.huck.runtime.machine;
 
+import dev.huck.common.SharedBudget;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.api.internal.SharedBudget;
 import dev.huck.runtime.cluster.SessionLimits;
 import dev.huck.runtime.entry.CommandPosition;
 import dev.huck.runtime.entry.EntryCommandReader;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * either this program can't read it, or every program refuses it at this point.
  */
 final class LoggedWriteCheck {
-    private static final Caller ANY_CLIENT = new Caller() {};
+    private static final Caller ANY_CLIENT = new Caller.Unknown();
 
     private LoggedWriteCheck() {}
 

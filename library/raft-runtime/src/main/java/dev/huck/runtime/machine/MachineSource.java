@@ -1,5 +1,6 @@
 package dev.huck.runtime.machine;
 
+import dev.huck.common.MachineWrappers;
 import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.Machine;
 import dev.huck.runtime.env.NodeEnvironment;
@@ -30,7 +31,7 @@ public final class MachineSource implements Supplier<Machine>, Closeable {
     /** Creates the first state machine, and opens it if its state is on disk. */
     public static MachineSource open(Supplier<? extends Machine> supplier, NodeEnvironment environment)
             throws IOException {
-        Machine first = supplier.get();
+        Machine first = MachineWrappers.create(supplier);
         DiskState store = first.capability(DiskState.class).orElse(null);
         return new MachineSource(
                 supplier,

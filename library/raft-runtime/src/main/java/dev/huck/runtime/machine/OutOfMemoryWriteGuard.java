@@ -1,12 +1,12 @@
 package dev.huck.runtime.machine;
 
+import java.util.Objects;
+import java.util.stream.Stream;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Groups;
-import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MemoryAccount;
-import dev.huck.raft.api.internal.CommandTableSource;
 import dev.huck.runtime.disk.DiskBudget;
 import dev.huck.runtime.entry.PartTag;
 import dev.huck.runtime.entry.SessionTag;
@@ -16,9 +16,7 @@ import dev.huck.runtime.memory.HeapMonitor;
 import dev.huck.runtime.process.ProcessResources;
 import dev.huck.runtime.request.InternalClients;
 import dev.huck.runtime.user.Latin1Strings;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -201,23 +199,14 @@ public final class OutOfMemoryWriteGuard {
         return SessionTag.isTagged(write) ? SessionTag.carried(write) : PartTag.unwrap(write);
     }
 
-    /** Returns the declarations of a command and of the one that it carries, in the state machine's table and in its service's. */
+    /** Returns the declarations of a command and of the one that it carries, in the state machine's table. */
     private List<CommandSpec> specsOf(Command command) {
-        Machine machine = state.machine();
-        CommandTable ofService = machine.capability(CommandTableSource.class)
-                .map(CommandTableSource::commands)
-                .orElse(CommandTable.EMPTY);
-        List<CommandSpec> specs = new ArrayList<>();
-        for (CommandTable table : List.of(machine.commands(), ofService)) {
-            CommandSpec spec = table.spec(command);
-            if (spec != null) {
-                specs.add(spec);
-                if (spec.flags().contains("carries_command") && command.count() > 1) {
-                    Optional.ofNullable(table.spec(command.carried(1))).ifPresent(specs::add);
-                }
-            }
-        }
-        return specs;
+        CommandTable table = state.machine().commands();
+        CommandSpec spec = table.spec(command);
+        boolean carries = spec != null && spec.flags().contains("carries_command") && command.count() > 1;
+        return Stream.of(spec, carries ? table.spec(command.carried(1)) : null)
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     private static boolean needsMemory(CommandSpec spec) {

@@ -1,5 +1,6 @@
 package dev.huck.runtime.machine;
 
+import dev.huck.raft.api.redis.RedisApplier;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * replicated pass then runs the recorded function. Because no function runs inside the state machine's own call, the
  * state machine's try blocks can't swallow a function's exception. One thread reuses an instance.
  */
-public final class RecordingApplier implements Applier {
+public final class RecordingApplier implements RedisApplier {
 
     /** The {@code Applier} method that the state machine has called. */
     public enum ApplierMethod {

@@ -1,7 +1,7 @@
 package dev.huck.runtime.machine;
 
+import java.io.DataOutput;
 import dev.huck.raft.api.Snapshot;
-import dev.huck.raft.api.internal.SnapshotWithTimers;
 import dev.huck.runtime.blocking.state.BlockedCommand;
 import dev.huck.runtime.blocking.state.BlockedCommandTable;
 import dev.huck.runtime.feed.state.ReplicatedFeed;
@@ -14,7 +14,6 @@ import dev.huck.runtime.session.SessionTableSnapshot;
 import dev.huck.runtime.user.AclUserTable;
 import dev.huck.runtime.user.AppliedAclUserTable;
 import java.io.DataInput;
-import java.io.DataOutput;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +39,7 @@ public record ReplicatedClientState(
         SchemaTable schemas,
         AppliedTime time,
         ReplicatedFeed feed) {
-    /** Marks a {@link SnapshotWithTimers}. The section has no content: it only makes older builds refuse the file. */
+    /** A section without content, which releases up to 1.0.0 wrote. */
     private static final byte TIMERS_FORMAT = 'T';
 
     /** Creates an empty state. */
@@ -73,20 +72,13 @@ public record ReplicatedClientState(
             SchemaTable schemas,
             AppliedTime.Captured time,
             Snapshot feed) {
+
         /** Writes the groups, the hold, the time, the feed, the schemas, the subscriber counts, the users, the blocked commands and the sessions, in this order. */
         public void writeTo(DataOutput out) throws IOException {
-            writeTo(out, false);
-        }
-
-        /** Like {@link #writeTo(DataOutput)}, and says whether a {@link SnapshotWithTimers} follows. */
-        public void writeTo(DataOutput out, boolean hasTimers) throws IOException {
             GroupDirectoryCodec.write(groups, out);
             RestoreHold.write(isHeld, out);
             time.writeTo(out);
             feed.writeTo(out);
-            if (hasTimers) {
-                out.writeByte(TIMERS_FORMAT);
-            }
             schemas.writeTo(out);
             SubscriberCountTable.write(subscriberCounts, out);
             users.writeTo(out);

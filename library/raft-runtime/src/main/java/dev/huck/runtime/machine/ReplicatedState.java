@@ -12,7 +12,6 @@ import dev.huck.runtime.cluster.Configuration;
 import dev.huck.runtime.entry.SchemaAnnouncement;
 import dev.huck.runtime.logging.EngineLogger;
 import dev.huck.runtime.program.AddedState;
-import dev.huck.runtime.program.MachineWrappers;
 import dev.huck.runtime.pubsub.state.SubscriberCountTable;
 import dev.huck.runtime.session.SessionTable;
 import dev.huck.runtime.snapshot.file.BackupFile;
@@ -346,7 +345,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
         Snapshot snapshot = machine.snapshot();
         try {
             return snapshots.save(position(), configuration, stamp, digest.value(), out -> {
-                clients.capture().writeTo(out, MachineWrappers.mayHaveTimers(machine, snapshot));
+                clients.capture().writeTo(out);
                 snapshot.writeTo(out);
             });
         } finally {

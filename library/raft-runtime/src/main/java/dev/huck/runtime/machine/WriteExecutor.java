@@ -1,21 +1,20 @@
 package dev.huck.runtime.machine;
 
+import dev.huck.raft.api.SchemaAware;
+import dev.huck.common.RewordedException;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.DroppedTickHandler;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.MissingArgumentException;
 import dev.huck.raft.api.Responder;
 import dev.huck.raft.api.TimeCorrection;
-import dev.huck.raft.api.TimerOutcomes;
 import dev.huck.raft.api.WriteHandler;
-import dev.huck.raft.api.internal.RewordedException;
+import dev.huck.raft.api.internal.MissingArgumentException;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.runtime.entry.OutcomeRecord.Outcome;
 import dev.huck.runtime.machine.ApplyStepPolicies.Policy;
 import dev.huck.runtime.process.LargeStackThread;
 import dev.huck.runtime.program.IncompatibleProgramException;
-import dev.huck.runtime.program.MachineWrappers;
 import dev.huck.runtime.program.OutcomeTracker;
 import dev.huck.runtime.reply.ApplicationErrors;
 import dev.huck.runtime.reply.ExactlyOneReplyGuard;
@@ -42,7 +41,7 @@ public final class WriteExecutor {
     private final ApplyStepPolicies policies = new ApplyStepPolicies();
     private final OutcomeTracker outcomes = new OutcomeTracker();
     private final Supplier<String> recordedSchema;
-    private Consumer<TimerOutcomes.Outcome> timerListener = call -> {};
+    private Consumer<SchemaAware.TimerOutcome> timerListener = call -> {};
     private boolean alwaysBuildsReplies;
     private long lastDroppedTickIndex;
     private int consecutiveDroppedTicks;
@@ -66,7 +65,7 @@ public final class WriteExecutor {
     }
 
     /** Sets the listener that gets the outcome of each call that a tick has run. */
-    public void onTimer(Consumer<TimerOutcomes.Outcome> listener) {
+    public void onTimer(Consumer<SchemaAware.TimerOutcome> listener) {
         timerListener = listener;
     }
 
@@ -304,7 +303,10 @@ public final class WriteExecutor {
     private static boolean runCorrection(Machine machine, AppliedWriteContext context, TimeCorrection correction)
             throws StateMachineFault {
         try {
-            machine.timeCorrected(context, correction);
+            TimeCorrection.Handler handler = machine.capability(TimeCorrection.Handler.class).orElse(null);
+            if (handler != null) {
+                handler.timeCorrected(context, correction);
+            }
             return true;
         } catch (UncheckedIOException e) {
             throw new StateMachineFault(e);
@@ -338,10 +340,9 @@ public final class WriteExecutor {
         try {
             if (machine.nextTick(context.leadNanos()) <= context.nanos()) {
                 machine.tick(context);
-                TimerOutcomes timers =
-                        MachineWrappers.timers(machine, recordedSchema.get()).orElse(null);
-                if (timers != null) {
-                    List<TimerOutcomes.Outcome> ran = timers.outcomesOfLastTick();
+                SchemaAware timers = SchemaAware.of(machine);
+                if (recordsTimers(machine, timers)) {
+                    List<SchemaAware.TimerOutcome> ran = timers.outcomesOfLastTick();
                     timersOfTick = ran.size();
                     outcomes.timersRan(policies.currentNumber(), ran, context.ordinal());
                     ran.forEach(timerListener);
@@ -356,6 +357,12 @@ public final class WriteExecutor {
         } catch (Throwable e) {
             throw new StateMachineFault(e);
         }
+    }
+
+    /** Before 1.0, a node did not see the timers of a wrapped service, so they count only once a schema is recorded. */
+    @SuppressWarnings("ReferenceEquality") // A wrapper may pass equals on.
+    private boolean recordsTimers(Machine machine, SchemaAware timers) {
+        return timers == machine || !recordedSchema.get().isEmpty() || timers.schema().isEmpty();
     }
 
     private String reportMissingWrite(Command command, long index) {

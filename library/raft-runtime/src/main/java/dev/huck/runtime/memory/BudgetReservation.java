@@ -1,6 +1,6 @@
 package dev.huck.runtime.memory;
 
-import dev.huck.raft.api.internal.SharedBudget;
+import dev.huck.common.SharedBudget;
 
 /** The memory that one buffer holds of a budget that it shares with others. Not thread-safe. */
 public final class BudgetReservation {

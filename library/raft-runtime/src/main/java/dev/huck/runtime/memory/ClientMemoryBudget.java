@@ -1,6 +1,6 @@
 package dev.huck.runtime.memory;
 
-import dev.huck.raft.api.internal.SharedBudget;
+import dev.huck.common.SharedBudget;
 
 /**
  * Limits the memory, over all connections of a node, for clients' commands until they are answered, and for replies

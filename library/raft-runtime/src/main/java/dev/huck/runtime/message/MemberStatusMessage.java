@@ -1,6 +1,6 @@
 package dev.huck.runtime.message;
 
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,5 +1,9 @@
 package dev.huck.runtime.node;
 
+import dev.huck.raft.api.admin.MemberReport;
+import java.util.Optional;
+import dev.huck.raft.api.admin.PastEvent;
+import dev.huck.common.DeadlockCheckedFuture;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.ClusterHealth;
 import dev.huck.raft.api.Command;
@@ -9,16 +13,14 @@ import dev.huck.raft.api.Health;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.LeaderTask;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.MembershipChange;
-import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.Node;
-import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.ProblemEvent;
 import dev.huck.raft.api.VersionRange;
-import dev.huck.raft.api.VersionStatus;
-import dev.huck.raft.api.internal.DeadlockCheckedFuture;
+import dev.huck.raft.api.admin.MembershipChange;
+import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.VersionStatus;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.api.spi.Session;
@@ -340,7 +342,7 @@ public abstract class AbstractNode implements Node, Gateway {
     }
 
     @Override
-    public Runnable listen(String channel, MessageListener listener) {
+    public Runnable listen(String channel, Node.MessageListener listener) {
         return clients().listen(channel, listener);
     }
 
@@ -733,5 +735,24 @@ public abstract class AbstractNode implements Node, Gateway {
         public CompletionStage<Void> stopped() {
             return closed;
         }
+    }
+
+    @Override
+    public boolean received(byte[] frame, Consumer<String> sender) {
+        received(frame);
+        return true;
+    }
+
+    @Override
+    public void unreachable(String address) {}
+
+    @Override
+    public CompletionStage<Optional<MemberReport>> report(String address) {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    @Override
+    public List<PastEvent> pastEvents() {
+        return List.of();
     }
 }

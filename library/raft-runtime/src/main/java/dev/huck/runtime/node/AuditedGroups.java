@@ -1,14 +1,13 @@
 package dev.huck.runtime.node;
 
-import dev.huck.raft.api.internal.PathNames;
+import dev.huck.common.PathNames;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.GroupInfo;
-import dev.huck.raft.api.GroupPlacement;
-import dev.huck.raft.api.GroupRestore;
 import dev.huck.raft.api.Groups;
-import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.Node;
+import dev.huck.raft.api.admin.GroupInfo;
+import dev.huck.raft.api.admin.GroupPlacement;
+import dev.huck.raft.api.admin.GroupRestore;
 import dev.huck.runtime.logging.AuditLog;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,7 +86,7 @@ record AuditedGroups(Groups groups) implements Groups {
     }
 
     @Override
-    public Runnable listen(String name, String channel, MessageListener listener) {
+    public Runnable listen(String name, String channel, Node.MessageListener listener) {
         return groups.listen(name, channel, listener);
     }
 

@@ -1,23 +1,22 @@
 package dev.huck.runtime.node;
 
-import dev.huck.runtime.backup.BackupPath;
+import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Health;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.Metric;
-import dev.huck.raft.api.NodeProblem;
-import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.runtime.apply.EngineAccess;
 import dev.huck.runtime.apply.ReplicatedServer;
 import dev.huck.runtime.apply.StateMachineRunner;
+import dev.huck.runtime.backup.BackupPath;
 import dev.huck.runtime.backup.BackupSetWriter;
 import dev.huck.runtime.backup.Backups;
 import dev.huck.runtime.backup.ScheduledBackups;
@@ -41,7 +40,6 @@ import dev.huck.runtime.machine.MachineSource;
 import dev.huck.runtime.machine.ReplicatedClientState;
 import dev.huck.runtime.metrics.ClientCounters;
 import dev.huck.runtime.process.ProcessResources;
-import dev.huck.runtime.program.MachineWrappers;
 import dev.huck.runtime.proposal.RequestQueue;
 import dev.huck.runtime.snapshot.file.ProgressTracker.Progress;
 import dev.huck.runtime.snapshot.file.SnapshotStore;
@@ -56,7 +54,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * Assembles the engine-independent part of a node: the state machine, the built-in commands and the client connections.
@@ -248,7 +245,6 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
                 new EngineAccess(replicator, cluster, traits, requests, StateDigestChannel.of(replicator, traits));
         ServerWiring opened = new ServerWiring(host, machines, snapshots, engine, commands, counters, group);
         commands.check(opened.context().machine());
-        MachineWrappers.describeLoss(opened.context().machine()).ifPresent(this::reportWrapper);
         wiring = opened;
         backups = openBackups(cluster, opened.runner());
         if (backups != null) {
@@ -262,11 +258,6 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
         boot.accept(opened.runner());
         server = new ReplicatedServer(host, replicator, traits, requests, opened.runner());
         return server;
-    }
-
-    private void reportWrapper(String loss) {
-        LoggerFactory.getLogger("dev.huck.raft").warn("the program {}", loss);
-        host.problems().add(NodeProblem.Kind.WRAPPER, self -> "The program of node " + self + " " + loss);
     }
 
     /** Returns the bytes of forwarded commands in flight to the leader, excluding the newest command. Event loop only. */
@@ -301,8 +292,8 @@ public final class ClientServingComponents implements ReplicatedMachineFactory {
     }
 
     /** Subscribes an in-process listener to a channel, and returns an action that unsubscribes the listener. */
-    public Runnable listen(String channel, MessageListener listener) {
-        return context().pubSub().listen(channel, new MessageListener() {
+    public Runnable listen(String channel, Node.MessageListener listener) {
+        return context().pubSub().listen(channel, new Node.MessageListener() {
             @Override
             public void received(byte[] message) {
                 runner().health().runCallback(() -> listener.received(message));

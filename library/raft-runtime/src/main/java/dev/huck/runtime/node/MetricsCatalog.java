@@ -1,17 +1,17 @@
 package dev.huck.runtime.node;
 
-import dev.huck.runtime.process.HuckVersion;
+import dev.huck.common.DroppedLogLines;
 import dev.huck.raft.api.Health;
-import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.Metric.Sample;
-import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.Role;
-import dev.huck.raft.api.internal.DroppedLogLines;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.runtime.engine.ClusterAdmin;
 import dev.huck.runtime.memory.HeapMonitor;
 import dev.huck.runtime.metrics.ClientCounters;
+import dev.huck.runtime.process.HuckVersion;
 import dev.huck.runtime.process.ProcessResources;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.huck.runtime.node;
 
-import dev.huck.raft.api.ConfigurationInfo;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.MembershipChange;
-import dev.huck.raft.api.NodeStatus;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.ConfigurationInfo;
+import dev.huck.raft.api.admin.MembershipChange;
+import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.runtime.apply.StateMachineStartup;
 import dev.huck.runtime.cluster.Configuration;
 import dev.huck.runtime.engine.ClusterAdmin;

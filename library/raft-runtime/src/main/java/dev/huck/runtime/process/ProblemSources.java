@@ -1,6 +1,6 @@
 package dev.huck.runtime.process;
 
-import dev.huck.raft.api.NodeProblem;
+import dev.huck.raft.api.admin.NodeProblem;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

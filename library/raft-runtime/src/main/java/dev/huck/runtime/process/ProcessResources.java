@@ -1,8 +1,8 @@
 package dev.huck.runtime.process;
 
-import dev.huck.raft.api.NodeEvent;
-import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.admin.NodeEvent;
+import dev.huck.raft.api.admin.NodeStatus;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.runtime.cluster.Member;
 import dev.huck.runtime.cluster.Member.SupportedVersions;

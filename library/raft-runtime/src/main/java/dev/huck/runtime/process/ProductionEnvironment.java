@@ -1,9 +1,9 @@
 package dev.huck.runtime.process;
 
+import dev.huck.common.TransportCheck;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.HuckException.StartFailed;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.internal.TransportCheck;
 import dev.huck.raft.api.spi.BootId;
 import dev.huck.raft.api.spi.DiscoveryProvider;
 import dev.huck.raft.api.spi.LogStore;

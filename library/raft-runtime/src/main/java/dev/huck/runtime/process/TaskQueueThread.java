@@ -1,6 +1,6 @@
 package dev.huck.runtime.process;
 
-import dev.huck.raft.api.internal.DeferringThread;
+import dev.huck.common.DeferringThread;
 import dev.huck.runtime.env.EventThread;
 import dev.huck.runtime.logging.EngineLogger;
 import java.time.Duration;

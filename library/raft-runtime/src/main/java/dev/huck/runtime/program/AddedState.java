@@ -2,7 +2,7 @@ package dev.huck.runtime.program;
 
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
-import dev.huck.raft.api.VersionAware;
+import dev.huck.raft.api.SchemaAware;
 import dev.huck.runtime.cluster.Configuration;
 import dev.huck.runtime.logging.EngineLogger;
 import java.io.ByteArrayInputStream;
@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
- * Makes the state that a version adds to a {@link VersionAware} state machine start alike on all nodes. Until then, each node has
+ * Makes the state that a version adds to a {@link SchemaAware} state machine start alike on all nodes. Until then, each node has
  * run the new program over other entries, depending on where its snapshot was.
  */
 public final class AddedState {
@@ -28,17 +28,10 @@ public final class AddedState {
     /** Tells a state machine which versions a configuration uses, and which schema is recorded. */
     public static void setVersion(Machine machine, Configuration configuration, SchemaTable schemas) {
         if (!configuration.members().isEmpty()) {
-            machine.capability(VersionAware.class)
-                    .ifPresent(aware -> aware.setVersionInUse(configuration.machine(), schemas.recorded()));
-            MachineWrappers.protocol(machine).ifPresent(aware -> aware.setPeerProtocol(configuration.protocol()));
+            SchemaAware aware = SchemaAware.of(machine);
+            aware.setVersionInUse(configuration.machine(), schemas.recorded());
+            aware.setPeerProtocol(configuration.protocol());
         }
-    }
-
-    /** See {@link VersionAware#needsEarlierSchema}. */
-    public static boolean needsEarlierSchema(Machine machine) {
-        return machine.capability(VersionAware.class)
-                .map(VersionAware::needsEarlierSchema)
-                .orElse(false);
     }
 
     /**
@@ -51,9 +44,7 @@ public final class AddedState {
         if (before.members().isEmpty()
                 || next.machine() <= before.machine()
                 || next.protocol() < MIN_PROTOCOL
-                || !machine.capability(VersionAware.class)
-                        .map(aware -> aware.addsState(next.machine()))
-                        .orElse(false)) {
+                || !SchemaAware.of(machine).addsState(next.machine())) {
             return machine;
         }
         Snapshot snapshot = machine.snapshot();

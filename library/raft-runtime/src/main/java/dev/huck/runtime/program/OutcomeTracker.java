@@ -1,9 +1,9 @@
 package dev.huck.runtime.program;
 
+import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.StateChecksum;
-import dev.huck.raft.api.TimerOutcomes;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.runtime.entry.OutcomeRecord;
 import dev.huck.runtime.entry.OutcomeRecord.Outcome;
@@ -130,13 +130,13 @@ public final class OutcomeTracker {
      *
      * @throws IncompatibleProgramException if a command had another outcome in an earlier process
      */
-    public void timersRan(int tickStep, List<TimerOutcomes.Outcome> timers, int ordinal) {
+    public void timersRan(int tickStep, List<SchemaAware.TimerOutcome> timers, int ordinal) {
         if (earlierOutcome(tickStep) == Outcome.DROPPED) {
             return;
         }
-        int firstStep = FIRST_TIMER_STEP + tickStep * TimerOutcomes.MAX_PER_TICK;
-        for (int i = 0; i < Math.min(timers.size(), TimerOutcomes.MAX_PER_TICK); i++) {
-            TimerOutcomes.Outcome timer = timers.get(i);
+        int firstStep = FIRST_TIMER_STEP + tickStep * SchemaAware.MAX_TIMERS_PER_TICK;
+        for (int i = 0; i < Math.min(timers.size(), SchemaAware.MAX_TIMERS_PER_TICK); i++) {
+            SchemaAware.TimerOutcome timer = timers.get(i);
             ran(firstStep + i, timer.command(), ordinal, timer.error(), timer.resultHash());
         }
     }

@@ -34,25 +34,23 @@ public final class SchemaTable {
 
     /** Returns the schema of a state machine; empty if it has none. */
     public static String schemaOf(Machine machine) {
-        return MachineWrappers.schema(machine).map(SchemaAware::schema).orElse("");
+        return SchemaAware.of(machine).schema();
     }
 
     public static boolean hasSchema(Machine machine) {
-        return MachineWrappers.schema(machine).isPresent();
+        return !schemaOf(machine).isEmpty();
     }
 
     /** See {@link SchemaAware#isUnknownAddition}; false if there is no schema. */
     public static boolean isUnknownAddition(Machine machine, Command write, String recorded) {
         return !recorded.isEmpty()
-                && MachineWrappers.schema(machine)
-                        .map(described -> described.isUnknownAddition(write, recorded))
-                        .orElse(false);
+                && SchemaAware.of(machine).isUnknownAddition(write, recorded);
     }
 
     /** Throws {@link IncompatibleProgramException} if a state machine contradicts a recorded schema. */
     public static void check(Machine machine, String recorded, boolean hasOtherMembers) {
-        SchemaAware described = MachineWrappers.schema(machine).orElse(null);
-        if (!recorded.isEmpty() && described != null && !recorded.equals(described.schema())) {
+        SchemaAware described = SchemaAware.of(machine);
+        if (!recorded.isEmpty() && !recorded.equals(described.schema())) {
             List<String> conflicts = described.conflictsWith(recorded, hasOtherMembers);
             if (!conflicts.isEmpty()) {
                 throw IncompatibleProgramException.conflicts(conflicts);

@@ -1,6 +1,6 @@
 package dev.huck.runtime.pubsub;
 
-import dev.huck.raft.api.internal.HashSlot;
+import dev.huck.common.HashSlot;
 import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.group.directory.RedisClusterNode;
 import dev.huck.runtime.pubsub.state.PublishedMessage;

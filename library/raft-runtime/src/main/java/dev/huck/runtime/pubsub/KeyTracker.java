@@ -1,10 +1,10 @@
 package dev.huck.runtime.pubsub;
 
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.KeyListener;
-import dev.huck.raft.api.KeySpec;
-import dev.huck.raft.api.spi.TrackingOptions;
+import dev.huck.raft.api.command.KeySpec;
 import dev.huck.runtime.machine.CurrentStateMachineHolder;
 import dev.huck.runtime.queue.QueuedClientCommand;
 import dev.huck.runtime.queue.QueuedClientCommand.Tracking;
@@ -64,7 +64,7 @@ public final class KeyTracker implements KeyListener {
      *
      * @param mayRead whether the client's user may read a key
      */
-    public void start(ReplyQueue replies, TrackingOptions options, Predicate<byte[]> mayRead) {
+    public void start(ReplyQueue replies, RedisSession.TrackingOptions options, Predicate<byte[]> mayRead) {
         if (replies.client.isClosed()) {
             return; // The disconnect has overtaken the command, and nothing would end the tracking.
         }
@@ -152,7 +152,7 @@ public final class KeyTracker implements KeyListener {
         }
         for (KeySpec keys : spec.keySpecs()) {
             if (!keys.access().contains("not_key")) {
-                for (int place : keys.places(command)) {
+                for (int place : command.keyPlaces(keys)) {
                     table.add(Latin1Strings.of(command.bytes(place)), client);
                 }
             }

@@ -1,7 +1,7 @@
 package dev.huck.runtime.pubsub;
 
-import dev.huck.raft.api.MessageListener;
-import dev.huck.raft.api.internal.HostPort;
+import dev.huck.raft.api.Node;
+import dev.huck.common.HostPort;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -39,7 +39,7 @@ public final class PubSubService {
     }
 
     /** Subscribes an in-process listener to a channel, and returns an action that unsubscribes the listener. */
-    public Runnable listen(String channel, MessageListener listener) {
+    public Runnable listen(String channel, Node.MessageListener listener) {
         ByteBuffer name = ByteBuffer.wrap(channel.getBytes(StandardCharsets.UTF_8));
         machineThread.execute(() -> subscriptions.addListener(name, listener));
         return () -> machineThread.execute(() -> subscriptions.removeListener(name, listener));
@@ -58,7 +58,7 @@ public final class PubSubService {
         return isRemoved;
     }
 
-    /** Returns the state machine's {@linkplain dev.huck.raft.api.RedisHooks#pubSubRefusal error} for publishing and subscribing. */
+    /** Returns the state machine's {@linkplain dev.huck.raft.api.redis.RedisHooks#pubSubRefusal error} for publishing and subscribing. */
     public @Nullable String machineRefusal() {
         return machineRefusal;
     }

@@ -1,8 +1,8 @@
 package dev.huck.runtime.pubsub;
 
-import dev.huck.raft.api.MessageListener;
-import dev.huck.raft.api.internal.Glob;
-import dev.huck.raft.api.internal.HostPort;
+import dev.huck.raft.api.Node;
+import dev.huck.common.Glob;
+import dev.huck.common.HostPort;
 import dev.huck.runtime.group.directory.RedisClusterNode;
 import dev.huck.runtime.logging.EngineLogger;
 import dev.huck.runtime.pubsub.state.MessageSource;
@@ -65,7 +65,7 @@ public final class SubscriptionRegistry implements SubscriberCounts {
     private final Map<ByteBuffer, Glob> patterns = new HashMap<>();
     private final Set<Subscriber> monitors = new LinkedHashSet<>();
     /** The in-process listeners of each channel. They are not counted as subscribers. */
-    private final Map<ByteBuffer, List<MessageListener>> listeners = new HashMap<>();
+    private final Map<ByteBuffer, List<Node.MessageListener>> listeners = new HashMap<>();
     /**
      * The index of the last entry whose messages are all delivered. A rebuild applies entries again, and their messages
      * must not be delivered twice.
@@ -137,18 +137,18 @@ public final class SubscriptionRegistry implements SubscriberCounts {
         onCountChanged.accept(new SubscriptionKey(kind, name));
     }
 
-    public void addListener(ByteBuffer channel, MessageListener listener) {
+    public void addListener(ByteBuffer channel, Node.MessageListener listener) {
         listeners.computeIfAbsent(channel, none -> new ArrayList<>()).add(listener);
     }
 
-    public void removeListener(ByteBuffer channel, MessageListener listener) {
-        List<MessageListener> left = listeners.get(channel);
+    public void removeListener(ByteBuffer channel, Node.MessageListener listener) {
+        List<Node.MessageListener> left = listeners.get(channel);
         if (left != null && left.remove(listener) && left.isEmpty()) {
             listeners.remove(channel);
         }
     }
 
-    private static void notifyListener(MessageListener listener, Consumer<MessageListener> notification) {
+    private static void notifyListener(Node.MessageListener listener, Consumer<Node.MessageListener> notification) {
         try {
             notification.accept(listener);
         } catch (RuntimeException e) {
@@ -209,7 +209,7 @@ public final class SubscriptionRegistry implements SubscriberCounts {
         affected.forEach(Subscriber::onMessagesMissed);
         listeners.forEach((name, some) -> {
             if (startsWith(bytes(name), prefix)) {
-                some.forEach(each -> notifyListener(each, MessageListener::missed));
+                some.forEach(each -> notifyListener(each, Node.MessageListener::missed));
             }
         });
     }
@@ -284,7 +284,7 @@ public final class SubscriptionRegistry implements SubscriberCounts {
         if (index > deliveredIndex) {
             applied(index);
             disconnectSubscribers();
-            listeners.values().forEach(some -> some.forEach(each -> notifyListener(each, MessageListener::missed)));
+            listeners.values().forEach(some -> some.forEach(each -> notifyListener(each, Node.MessageListener::missed)));
         }
     }
 

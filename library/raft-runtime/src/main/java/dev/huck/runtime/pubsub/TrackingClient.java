@@ -1,6 +1,6 @@
 package dev.huck.runtime.pubsub;
 
-import dev.huck.raft.api.spi.TrackingOptions;
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.runtime.queue.QueuedClientCommand;
 import dev.huck.runtime.queue.ReplyQueue;
 import dev.huck.runtime.user.Latin1Strings;
@@ -22,7 +22,7 @@ final class TrackingClient {
     final Set<String> trackedKeys = new HashSet<>();
 
     final Predicate<byte[]> mayRead;
-    TrackingOptions options;
+    RedisSession.TrackingOptions options;
 
     /** The last operation that ran before its reply could be written. */
     @Nullable
@@ -39,7 +39,7 @@ final class TrackingClient {
     TrackingClient(
             ReplyQueue replies,
             ClientSubscriptions.MessageSender sender,
-            TrackingOptions options,
+            RedisSession.TrackingOptions options,
             Predicate<byte[]> mayRead) {
         this.replies = replies;
         this.sender = sender;

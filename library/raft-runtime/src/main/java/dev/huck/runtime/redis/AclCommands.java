@@ -1,6 +1,5 @@
 package dev.huck.runtime.redis;
 
-import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
@@ -8,6 +7,7 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.Arity;
 import dev.huck.runtime.catalog.CommandCatalog;
 import dev.huck.runtime.connection.BuiltInCommandHandler;
 import dev.huck.runtime.connection.GroupChannel;

@@ -1,15 +1,15 @@
 package dev.huck.runtime.redis;
 
-import dev.huck.raft.api.Arity;
+import dev.huck.runtime.user.AclSelector;
+import dev.huck.common.Glob;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.api.internal.Glob;
-import dev.huck.raft.api.internal.RedisCommandNames;
+import dev.huck.raft.api.Arity;
+import dev.huck.raft.api.command.KeySpec;
 import dev.huck.runtime.catalog.CommandCatalog;
 import dev.huck.runtime.catalog.CommandDocsReply;
 import dev.huck.runtime.catalog.CommandInfoReply;
@@ -167,12 +167,12 @@ public final class CommandIntrospectionCommands {
         }
         List<KeyAccess> found = new ArrayList<>();
         for (KeySpec keys : specs) {
-            int[] positions = keys.places(asked);
+            int[] positions = asked.keyPlaces(keys);
             if (keys.counted() && positions.length == 0) {
                 found.clear(); // The number of keys is wrong.
                 break;
             }
-            boolean overwrites = RedisCommandNames.isSetWithoutGet(keys.access(), asked);
+            boolean overwrites = AclSelector.isSetWithoutGet(keys.access(), asked);
             for (int position : positions) {
                 found.add(new KeyAccess(asked.bytes(position), overwrites ? Set.of("OW", "update") : keys.access()));
             }

@@ -1,6 +1,9 @@
 package dev.huck.runtime.redis;
 
-import dev.huck.raft.api.Arity;
+import dev.huck.raft.api.redis.RedisHooks;
+import dev.huck.common.Glob;
+import dev.huck.common.HostPort;
+import dev.huck.common.NumberSetting;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -10,9 +13,7 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.internal.Glob;
-import dev.huck.raft.api.internal.HostPort;
-import dev.huck.raft.api.internal.NumberSetting;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.spi.LiveSetting;
 import dev.huck.raft.api.spi.Providers;
 import dev.huck.runtime.connection.BuiltInCommandHandler;
@@ -107,7 +108,7 @@ public final class ConfigCommands {
                 (client, command) -> client.answerOnMachineThread(
                         reply -> {
                             counters.reset(client.context().clock().getAsLong());
-                            client.context().machine().resetStatistics();
+                            RedisHooks.of(client.context().machine()).resetStatistics();
                             reply.ok();
                         },
                         command));
@@ -136,8 +137,8 @@ public final class ConfigCommands {
         Map<String, String> all = new TreeMap<>(fixed);
         all.putAll(unused.all());
         live.values().forEach(setting -> all.put(setting.name(), setting.value()));
-        all.put(DATABASES, Integer.toString(machine.databases()));
-        all.putAll(machine.settings());
+        all.put(DATABASES, Integer.toString(RedisHooks.of(machine).databases()));
+        all.putAll(RedisHooks.of(machine).settings());
         List<Glob> patterns = new ArrayList<>();
         for (int i = 1; i < command.count(); i++) {
             patterns.add(new Glob(command.bytes(i), true));
@@ -151,7 +152,7 @@ public final class ConfigCommands {
         if (command.count() % 2 == 0) {
             throw new CommandException("ERR wrong number of arguments for 'config|set' command");
         }
-        Map<String, String> shared = client.context().machine().settings();
+        Map<String, String> shared = RedisHooks.of(client.context().machine()).settings();
         List<Object> sharedChanges = new ArrayList<>();
         Set<String> names = new HashSet<>();
         List<Runnable> changes = new ArrayList<>();

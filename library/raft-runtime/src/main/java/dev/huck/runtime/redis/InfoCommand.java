@@ -1,12 +1,11 @@
 package dev.huck.runtime.redis;
 
-import dev.huck.runtime.process.HuckVersion;
+import dev.huck.common.HostPort;
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Redirect;
-import dev.huck.raft.api.internal.HostPort;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.NodeStatus;
 import dev.huck.runtime.connection.GroupChannel;
 import dev.huck.runtime.engine.ClusterAdmin;
 import dev.huck.runtime.engine.EngineStatus;
@@ -17,6 +16,7 @@ import dev.huck.runtime.logging.EngineLogger;
 import dev.huck.runtime.memorylog.MemoryLogStoreProvider;
 import dev.huck.runtime.metrics.CallTally;
 import dev.huck.runtime.metrics.ClientCounters;
+import dev.huck.runtime.process.HuckVersion;
 import dev.huck.runtime.process.ProcessResources;
 import dev.huck.runtime.redis.RedisTopology.TopologyView;
 import dev.huck.runtime.snapshot.file.ProgressTracker.Progress;

@@ -1,6 +1,6 @@
 package dev.huck.runtime.redis;
 
-import dev.huck.raft.api.spi.SessionDetails;
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.runtime.apply.StateMachineRunner;
 import dev.huck.runtime.connection.GroupChannel;
 import dev.huck.runtime.metrics.CallTally;
@@ -20,10 +20,10 @@ final class InfoStatistics {
     private InfoStatistics() {}
 
     static void clients(GroupChannel client, BiConsumer<String, Object> line) {
-        List<SessionDetails> all = client.context().connections().details();
+        List<RedisSession.Details> all = client.context().connections().details();
         line.accept(
                 "pubsub_clients",
-                all.stream().filter(SessionDetails::isSubscriber).count());
+                all.stream().filter(RedisSession.Details::isSubscriber).count());
         line.accept(
                 "watching_clients",
                 all.stream().filter(each -> each.watchedKeys() > 0).count());

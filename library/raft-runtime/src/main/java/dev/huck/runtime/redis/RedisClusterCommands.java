@@ -1,6 +1,6 @@
 package dev.huck.runtime.redis;
 
-import dev.huck.raft.api.Arity;
+import dev.huck.common.HashSlot;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.ClusterHealth;
 import dev.huck.raft.api.Command;
@@ -10,7 +10,7 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTips.RequestPolicy;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.api.internal.HashSlot;
+import dev.huck.raft.api.Arity;
 import dev.huck.runtime.connection.BuiltInCommandHandler;
 import dev.huck.runtime.connection.GroupChannel;
 import dev.huck.runtime.connection.LocalClient;

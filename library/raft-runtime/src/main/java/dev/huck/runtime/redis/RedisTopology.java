@@ -1,12 +1,12 @@
 package dev.huck.runtime.redis;
 
+import dev.huck.common.HostPort;
 import dev.huck.raft.api.ClusterHealth;
 import dev.huck.raft.api.Groups;
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.Role;
-import dev.huck.raft.api.internal.HostPort;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.runtime.connection.GroupChannel;
 import dev.huck.runtime.connection.GroupContext;
 import dev.huck.runtime.engine.ClusterAdmin;

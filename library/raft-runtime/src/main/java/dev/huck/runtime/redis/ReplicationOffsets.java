@@ -1,7 +1,7 @@
 package dev.huck.runtime.redis;
 
+import dev.huck.raft.api.redis.RedisHooks;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.ReplicationInfo;
 import dev.huck.runtime.connection.GroupChannel;
 import dev.huck.runtime.group.directory.RedisClusterNode;
 import java.time.Duration;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The offset and the replicas that {@code ROLE} and {@code INFO replication} show. The offsets are log indexes, unless servers outside the
- * cluster follow a {@linkplain ReplicationInfo stream}. They then count that stream's bytes, with one byte for each entry that a member lacks.
+ * cluster follow a {@linkplain RedisHooks.ReplicationInfo stream}. They then count that stream's bytes, with one byte for each entry that a member lacks.
  *
  * @param id the stream's replication ID; null without a stream
  * @param replicas the members and the servers, of which those that are online come first
@@ -32,7 +32,7 @@ record ReplicationOffsets(@Nullable String id, long offset, List<Replica> replic
 
     /** @param index the log index that is the node's offset without a stream */
     static ReplicationOffsets of(GroupChannel client, ReplicationRole role, long index) {
-        ReplicationInfo stream = streamAt(client);
+        RedisHooks.ReplicationInfo stream = streamAt(client);
         long offset = stream == null ? index : stream.offset();
         // At a shard's port, the index belongs to another group than the members' indexes.
         long newest = role.replicas().stream()
@@ -56,13 +56,13 @@ record ReplicationOffsets(@Nullable String id, long offset, List<Replica> replic
     }
 
     /** A shard's own port shows the stream of that shard. */
-    private static @Nullable ReplicationInfo streamAt(GroupChannel client) {
+    private static RedisHooks.@Nullable ReplicationInfo streamAt(GroupChannel client) {
         RedisClusterNode node = client.clusterNode();
         Machine machine = node != null ? client.context().group().machineOfShard(node.shard()) : client.machine();
-        return machine == null ? null : machine.replication();
+        return machine == null ? null : RedisHooks.of(machine).replication();
     }
 
-    private static Replica describe(ReplicationInfo.Follower follower) {
+    private static Replica describe(RedisHooks.ReplicationInfo.Follower follower) {
         String state = follower.lag().compareTo(FOLLOWER_TIMEOUT) > 0 ? "offline" : ONLINE;
         return new Replica(
                 follower.host(),

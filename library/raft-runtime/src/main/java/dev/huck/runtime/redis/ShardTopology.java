@@ -1,9 +1,9 @@
 package dev.huck.runtime.redis;
 
+import dev.huck.common.HashSlot;
 import dev.huck.raft.api.CommandException;
-import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.api.internal.HashSlot;
+import dev.huck.raft.api.admin.MemberInfo;
 import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.group.directory.GroupRecord;
 import dev.huck.runtime.group.directory.RedisClusterNode;

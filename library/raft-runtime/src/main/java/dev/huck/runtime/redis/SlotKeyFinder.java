@@ -1,11 +1,11 @@
 package dev.huck.runtime.redis;
 
+import dev.huck.common.HashSlot;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.internal.HashSlot;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,13 +1,13 @@
 package dev.huck.runtime.redis;
 
-import dev.huck.raft.api.Arity;
+import dev.huck.raft.api.redis.RedisHooks;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.ReplicationInfo;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.Arity;
 import dev.huck.runtime.connection.BuiltInCommandHandler;
 import dev.huck.runtime.connection.GroupChannel;
 import dev.huck.runtime.env.NodeEnvironment;
@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 /**
  * Redis's {@code WAIT} command. A write is answered only once a majority has it, so {@code WAIT} blocks only if the
  * client asks for more replicas than that; the leader then counts the members that have applied the write. Servers that
- * follow this replica's {@linkplain ReplicationInfo stream} count too, because {@code INFO replication} lists them.
+ * follow this replica's {@linkplain RedisHooks.ReplicationInfo stream} count too, because {@code INFO replication} lists them.
  */
 public final class WaitCommand {
     private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -114,7 +114,7 @@ public final class WaitCommand {
         long count(long needed) {
             boolean isApplied =
                     client.runner().appliedIndex() >= client.replies().reads.highestIndexShown();
-            ReplicationInfo stream = client.machine().replication();
+            RedisHooks.ReplicationInfo stream = RedisHooks.of(client.machine()).replication();
             if (stream == null || !isApplied) {
                 return 0;
             }

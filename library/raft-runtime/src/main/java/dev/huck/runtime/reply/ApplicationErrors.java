@@ -2,8 +2,8 @@ package dev.huck.runtime.reply;
 
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.MissingArgumentException;
 import dev.huck.raft.api.UnescapedErrors;
+import dev.huck.raft.api.internal.MissingArgumentException;
 import dev.huck.raft.api.internal.ReservedErrors;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;

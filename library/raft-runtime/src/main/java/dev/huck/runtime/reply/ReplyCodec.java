@@ -1,7 +1,7 @@
 package dev.huck.runtime.reply;
 
+import dev.huck.common.SharedBudget;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.api.internal.SharedBudget;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.runtime.memory.BudgetReservation;
 import java.nio.ByteBuffer;

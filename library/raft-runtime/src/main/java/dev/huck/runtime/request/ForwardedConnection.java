@@ -1,6 +1,6 @@
 package dev.huck.runtime.request;
 
-import dev.huck.raft.api.internal.SharedBudget;
+import dev.huck.common.SharedBudget;
 import dev.huck.raft.api.spi.ClientConnection;
 
 /** The connection through which the leader replies to a client that is connected to a follower. */

@@ -1,9 +1,9 @@
 package dev.huck.runtime.shard;
 
+import dev.huck.common.HashSlot;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
-import dev.huck.raft.api.KeySpec;
-import dev.huck.raft.api.internal.HashSlot;
+import dev.huck.raft.api.command.KeySpec;
 import java.util.List;
 
 /** Finds the hash slot of a command's keys. */
@@ -25,7 +25,7 @@ final class CommandSlots {
         int slot = NONE;
         for (KeySpec where : keys) {
             if (!where.access().contains("not_key")) {
-                for (int place : where.places(command)) {
+                for (int place : command.keyPlaces(where)) {
                     slot = join(slot, HashSlot.of(command.bytes(place)));
                 }
             }

@@ -1,5 +1,6 @@
 package dev.huck.runtime.shard;
 
+import dev.huck.common.HashSlot;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTips;
@@ -7,7 +8,6 @@ import dev.huck.raft.api.CommandTips.ResponsePolicy;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Sharding;
-import dev.huck.raft.api.internal.HashSlot;
 import dev.huck.runtime.entry.PartTag;
 import dev.huck.runtime.group.routing.GroupRoute;
 import dev.huck.runtime.group.routing.RoutedCommand;

@@ -1,5 +1,8 @@
 package dev.huck.runtime.shard;
 
+import dev.huck.raft.api.redis.RedisHooks;
+import dev.huck.raft.api.redis.RedisSession;
+import dev.huck.common.HashSlot;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
@@ -11,8 +14,6 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Sharding;
 import dev.huck.raft.api.Sharding.CachedScript;
-import dev.huck.raft.api.internal.HashSlot;
-import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.runtime.connection.CommandLookup;
 import dev.huck.runtime.connection.GroupChannel;
 import dev.huck.runtime.connection.ResolvedCommand;
@@ -409,7 +410,7 @@ public final class ShardRouter {
         List<Integer> covered = ShardedInfo.needsShards(command) ? routes.covered() : List.of();
         List<GroupRoute> groups = routes.withHome(covered);
         boolean hasMemoryLimit = sharding().memorySharing() != null
-                && !home.machine().settings().getOrDefault("maxmemory", "0").equals("0");
+                && !RedisHooks.of(home.machine()).settings().getOrDefault("maxmemory", "0").equals("0");
         routes.gather(request, groups, part -> command, replies -> {
             Result own = replies.get(0).decode();
             if (own.isError()) {
@@ -449,7 +450,7 @@ public final class ShardRouter {
      * client that listens to prefixes may send none.
      */
     public void track(RoutedCommand request) {
-        TrackingOptions tracking = request.settings().tracking();
+        RedisSession.TrackingOptions tracking = request.settings().tracking();
         List<GroupRoute> tracked = tracking == null || tracking.prefixes().isEmpty()
                 ? List.copyOf(routes.used())
                 : routes.routes(routes.covered());

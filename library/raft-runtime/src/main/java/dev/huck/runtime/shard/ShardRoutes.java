@@ -1,9 +1,9 @@
 package dev.huck.runtime.shard;
 
+import dev.huck.common.HashSlot;
+import dev.huck.common.HostPort;
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.NodeStatus;
-import dev.huck.raft.api.internal.HashSlot;
-import dev.huck.raft.api.internal.HostPort;
+import dev.huck.raft.api.admin.NodeStatus;
 import dev.huck.runtime.entry.PartTag;
 import dev.huck.runtime.group.directory.ClusterPorts;
 import dev.huck.runtime.group.directory.GroupDirectory;

@@ -1,9 +1,9 @@
 package dev.huck.runtime.shard;
 
+import dev.huck.common.HashSlot;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.internal.HashSlot;
 import dev.huck.runtime.group.routing.RoutedCommand;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.huck.runtime.shard;
 
+import dev.huck.common.HashSlot;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.CommandTips.TransactionRole;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.api.internal.HashSlot;
 import dev.huck.runtime.group.routing.GroupRoute;
 import dev.huck.runtime.group.routing.RoutedCommand;
 import java.nio.ByteBuffer;

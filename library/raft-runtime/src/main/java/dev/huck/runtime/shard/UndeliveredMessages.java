@@ -1,7 +1,7 @@
 package dev.huck.runtime.shard;
 
+import dev.huck.common.SharedBudget;
 import dev.huck.raft.api.Answer;
-import dev.huck.raft.api.internal.SharedBudget;
 import dev.huck.runtime.memory.BudgetReservation;
 import dev.huck.runtime.pubsub.state.MessageSource;
 import dev.huck.runtime.pubsub.state.PublishedMessage;

@@ -13,7 +13,6 @@ import dev.huck.runtime.machine.DiskStateKeeper;
 import dev.huck.runtime.machine.EngineState;
 import dev.huck.runtime.machine.ReplicatedClientState;
 import dev.huck.runtime.machine.ReplicatedState;
-import dev.huck.runtime.program.MachineWrappers;
 import dev.huck.runtime.snapshot.file.SnapshotStore;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -82,10 +81,8 @@ public final class SnapshotTaker {
             state.commit();
         }
         Snapshot captured;
-        boolean hasTimers;
         try {
             captured = state.machine().snapshot();
-            hasTimers = MachineWrappers.mayHaveTimers(state.machine(), captured);
             if (captured.isBlocking()) {
                 captured = copyToMemory(captured);
             }
@@ -108,7 +105,7 @@ public final class SnapshotTaker {
         long digest = state.digest().value();
         int restores = state.restores();
         Snapshot whole = out -> {
-            clients.writeTo(out, hasTimers);
+            clients.writeTo(out);
             snapshot.writeTo(out);
             checkNotReplaced(restores);
         };

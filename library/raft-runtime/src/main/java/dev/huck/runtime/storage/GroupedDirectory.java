@@ -1,13 +1,7 @@
 package dev.huck.runtime.storage;
 
-import dev.huck.raft.api.ArchiveCoverage;
-import dev.huck.raft.api.DirectoryChange;
-import dev.huck.raft.api.DirectoryCheck;
-import dev.huck.raft.api.DirectoryDamage;
-import dev.huck.raft.api.DirectoryInfo;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.LoggedEntry;
 import dev.huck.raft.api.NodeDirectory;
 import dev.huck.runtime.env.ReplicaIdentity;
 import java.util.ArrayList;
@@ -28,8 +22,8 @@ import java.util.stream.Stream;
 public final class GroupedDirectory implements NodeDirectory {
     private final NodeDirectory home;
     private final SortedMap<String, Supplier<NodeDirectory>> groups;
-    private final Supplier<List<DirectoryDamage>> missing;
-    private final Supplier<Optional<ArchiveCoverage>> coverage;
+    private final Supplier<List<NodeDirectory.Damage>> missing;
+    private final Supplier<Optional<NodeDirectory.Coverage>> coverage;
     private final List<String> notes;
     private final Map<String, NodeDirectory> opened = new TreeMap<>();
 
@@ -41,7 +35,7 @@ public final class GroupedDirectory implements NodeDirectory {
     public GroupedDirectory(
             NodeDirectory home,
             SortedMap<String, Supplier<NodeDirectory>> groups,
-            Supplier<List<DirectoryDamage>> missing) {
+            Supplier<List<NodeDirectory.Damage>> missing) {
         this(home, groups, missing, Optional::empty, List.of());
     }
 
@@ -49,8 +43,8 @@ public final class GroupedDirectory implements NodeDirectory {
     public GroupedDirectory(
             NodeDirectory home,
             SortedMap<String, Supplier<NodeDirectory>> groups,
-            Supplier<List<DirectoryDamage>> missing,
-            Supplier<Optional<ArchiveCoverage>> coverage,
+            Supplier<List<NodeDirectory.Damage>> missing,
+            Supplier<Optional<NodeDirectory.Coverage>> coverage,
             List<String> notes) {
         this.coverage = coverage;
         this.notes = notes;
@@ -101,9 +95,9 @@ public final class GroupedDirectory implements NodeDirectory {
     }
 
     @Override
-    public DirectoryInfo info() {
-        DirectoryInfo own = home.info();
-        return new DirectoryInfo(
+    public NodeDirectory.Info info() {
+        NodeDirectory.Info own = home.info();
+        return new NodeDirectory.Info(
                 own.location(),
                 own.isBackup(),
                 own.identity(),
@@ -115,45 +109,45 @@ public final class GroupedDirectory implements NodeDirectory {
     }
 
     @Override
-    public Optional<ArchiveCoverage> coverage() {
+    public Optional<NodeDirectory.Coverage> coverage() {
         return coverage.get();
     }
 
     /** Returns the extent of the default group's log, and the number of damaged parts in all groups. */
     @Override
-    public DirectoryCheck verify(Consumer<DirectoryDamage> found) {
-        DirectoryCheck check = home.verify(found);
+    public NodeDirectory.Check verify(Consumer<NodeDirectory.Damage> found) {
+        NodeDirectory.Check check = home.verify(found);
         long corrupt = check.corrupt();
         for (String label : groups.keySet()) {
             corrupt += group(label)
-                    .verify(damage -> found.accept(new DirectoryDamage(
+                    .verify(damage -> found.accept(new NodeDirectory.Damage(
                             "group " + label + ": " + damage.file(), damage.index(), damage.through(), damage.what())))
                     .corrupt();
         }
-        List<DirectoryDamage> absent = missing.get();
+        List<NodeDirectory.Damage> absent = missing.get();
         absent.forEach(found);
-        return new DirectoryCheck(check.entries(), check.first(), check.last(), check.term(), corrupt + absent.size());
+        return new NodeDirectory.Check(check.entries(), check.first(), check.last(), check.term(), corrupt + absent.size());
     }
 
     @Override
-    public void read(long from, long to, Consumer<LoggedEntry> sink) {
+    public void read(long from, long to, Consumer<NodeDirectory.Entry> sink) {
         home.read(from, to, sink);
     }
 
     @Override
-    public DirectoryChange repair() {
+    public NodeDirectory.Change repair() {
         return planEverywhere(NodeDirectory::repair);
     }
 
     @Override
-    public DirectoryChange convert(String backend) {
+    public NodeDirectory.Change convert(String backend) {
         return planEverywhere(directory -> directory.convert(backend));
     }
 
     /** The default group is changed last, because its lock keeps the node from starting meanwhile. */
-    private DirectoryChange planEverywhere(Function<NodeDirectory, DirectoryChange> plan) {
-        DirectoryChange last = plan.apply(home);
-        Map<String, DirectoryChange> changes = new LinkedHashMap<>();
+    private NodeDirectory.Change planEverywhere(Function<NodeDirectory, NodeDirectory.Change> plan) {
+        NodeDirectory.Change last = plan.apply(home);
+        Map<String, NodeDirectory.Change> changes = new LinkedHashMap<>();
         for (String label : groups.keySet()) {
             try {
                 changes.put(label, plan.apply(group(label)));
@@ -173,23 +167,23 @@ public final class GroupedDirectory implements NodeDirectory {
     }
 
     /** The changes of several groups, by label. */
-    private record CombinedChange(Map<String, DirectoryChange> changes) implements DirectoryChange {
+    private record CombinedChange(Map<String, NodeDirectory.Change> changes) implements NodeDirectory.Change {
         @Override
         public List<String> steps() {
-            return ofAll(DirectoryChange::steps);
+            return ofAll(NodeDirectory.Change::steps);
         }
 
         @Override
         public List<String> losses() {
-            return ofAll(DirectoryChange::losses);
+            return ofAll(NodeDirectory.Change::losses);
         }
 
         @Override
         public List<String> carryOut() {
-            return ofAll(DirectoryChange::carryOut);
+            return ofAll(NodeDirectory.Change::carryOut);
         }
 
-        private List<String> ofAll(Function<DirectoryChange, List<String>> lines) {
+        private List<String> ofAll(Function<NodeDirectory.Change, List<String>> lines) {
             List<String> all = new ArrayList<>();
             changes.forEach(
                     (label, change) -> lines.apply(change).forEach(line -> all.add("Group " + label + ": " + line)));
@@ -198,12 +192,12 @@ public final class GroupedDirectory implements NodeDirectory {
     }
 
     @Override
-    public DirectoryChange forceConfiguration() {
+    public NodeDirectory.Change forceConfiguration() {
         return home.forceConfiguration();
     }
 
     @Override
-    public DirectoryChange forceConfigurationBefore(long index, int ordinal) {
+    public NodeDirectory.Change forceConfigurationBefore(long index, int ordinal) {
         return home.forceConfigurationBefore(index, ordinal);
     }
 

@@ -1,6 +1,6 @@
 package dev.huck.runtime.user;
 
-import dev.huck.raft.api.internal.Glob;
+import dev.huck.common.Glob;
 import org.jspecify.annotations.Nullable;
 
 /**

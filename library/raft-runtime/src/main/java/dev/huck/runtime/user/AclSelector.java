@@ -1,11 +1,10 @@
 package dev.huck.runtime.user;
 
+import dev.huck.common.Glob;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
-import dev.huck.raft.api.KeySpec;
-import dev.huck.raft.api.internal.Glob;
-import dev.huck.raft.api.internal.RedisCommandNames;
+import dev.huck.raft.api.command.KeySpec;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param channels the patterns of allowed channels; empty if all channels are allowed
  * @param groups the groups in which the selector applies
  */
-record AclSelector(
+public record AclSelector(
         AclCommandRules commands,
         boolean allKeys,
         List<AclKeyPattern> keys,
@@ -43,7 +42,7 @@ record AclSelector(
     private static final int SELECTOR_BYTES = 1024;
     private static final int PATTERN_BYTES = 128;
 
-    AclSelector {
+    public AclSelector {
         keys = List.copyOf(keys);
         channels = List.copyOf(channels);
     }
@@ -177,7 +176,7 @@ record AclSelector(
         for (KeySpec where : spec.keySpecs()) {
             Set<String> access = where.access();
             if (access.contains("not_key")) {
-                int[] places = where.places(command);
+                int[] places = command.keyPlaces(where);
                 if (access.contains("incomplete") && places.length > 0) {
                     // This argument refers to keys that depend on the stored data, so the command needs access to all
                     // keys.
@@ -189,8 +188,8 @@ record AclSelector(
             boolean writes = access.stream().anyMatch(WRITE_ACCESS_FLAGS::contains)
                     || (!isDescribed && !spec.flags().contains("readonly"));
             boolean reads = access.isEmpty()
-                    || (access.contains("access") && !RedisCommandNames.isSetWithoutGet(access, command));
-            for (int place : where.places(command)) {
+                    || (access.contains("access") && !isSetWithoutGet(access, command));
+            for (int place : command.keyPlaces(where)) {
                 if (!allows(command.bytes(place), reads, writes)) {
                     return new AclDenial(AclDenial.Reason.KEY, Latin1Strings.of(command.bytes(place)), place);
                 }
@@ -295,5 +294,20 @@ record AclSelector(
         parts.add(commands.toString());
         parts.removeIf(String::isEmpty);
         return String.join(" ", parts);
+    }
+
+    /**
+     * Resolves the key flag {@code variable_flags}: {@code SET} reads its key only if it has the option {@code GET}.
+     *
+     * @param access the flags of the command's key
+     * @param command any command
+     * @return true if the command only overwrites the key
+     */
+    public static boolean isSetWithoutGet(Set<String> access, Command command) {
+        boolean isBlind = access.contains("variable_flags") && command.name().equals("set");
+        for (int i = 2; i < command.count(); i++) {
+            isBlind &= !command.is(i, "get");
+        }
+        return isBlind;
     }
 }

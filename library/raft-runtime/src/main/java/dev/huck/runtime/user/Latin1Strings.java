@@ -1,6 +1,6 @@
 package dev.huck.runtime.user;
 
-import dev.huck.raft.api.internal.Texts;
+import dev.huck.common.Texts;
 import java.nio.charset.StandardCharsets;
 
 /**

@@ -1,7 +1,7 @@
 package dev.huck.runtime.user;
 
+import dev.huck.common.Texts;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.internal.Texts;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,10 +1,10 @@
 package dev.huck.runtime.user;
 
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.NodeStatus;
+import dev.huck.common.Exposure;
+import dev.huck.common.PeerPasswords;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.internal.Exposure;
-import dev.huck.raft.api.internal.PeerPasswords;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.NodeStatus;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.runtime.cluster.Member.SupportedVersions;
 import dev.huck.runtime.disk.IoErrors;

@@ -1,11 +1,11 @@
 package dev.huck.runtime.apply;
 
+import dev.huck.raft.api.Node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.runtime.connection.ConnectionSettings;
 import dev.huck.runtime.group.connection.ClientDescription;
@@ -84,7 +84,7 @@ class EntryOutputLimitsTest {
     @Test
     void listenerLearnsOfDroppedMessages() {
         boolean[] hasMissed = {false};
-        node.context.pubSub().listen("news", new MessageListener() {
+        node.context.pubSub().listen("news", new Node.MessageListener() {
             @Override
             public void received(byte[] message) {}
 

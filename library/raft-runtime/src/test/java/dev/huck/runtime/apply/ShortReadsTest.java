@@ -1,5 +1,6 @@
 package dev.huck.runtime.apply;
 
+import dev.huck.raft.api.redis.RedisSession;
 import static dev.huck.raft.api.Consistency.HIGH;
 import static dev.huck.raft.api.Consistency.LOW;
 import static dev.huck.raft.api.Consistency.MEDIUM;
@@ -7,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.common.DeferringThread;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.ForwardingMachine;
@@ -14,8 +16,6 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.ShortReads;
-import dev.huck.raft.api.internal.DeferringThread;
-import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.runtime.connection.LocalClient;
 import dev.huck.runtime.env.EventThread;
 import dev.huck.runtime.queue.QueuedClientCommand;
@@ -229,7 +229,7 @@ final class ShortReadsTest {
 
     @Test
     void readsOfACachingClientStayOnTheThreadThatLimitsTheTrackedKeys() throws Exception {
-        client.session.track(new TrackingOptions(List.of(), false, (sink, keys) -> sink.simple("invalid")));
+        client.session.track(new RedisSession.TrackingOptions(List.of(), false, (sink, keys) -> sink.simple("invalid")));
         client.session.flush();
         assertReplies("", "+OK");
         send(LOW, "get");

@@ -2,11 +2,11 @@ package dev.huck.runtime.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.raft.api.ConfigurationInfo;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.ConfigurationInfo;
+import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.runtime.cluster.Configuration;
 import dev.huck.runtime.disk.FileSystemDisk;

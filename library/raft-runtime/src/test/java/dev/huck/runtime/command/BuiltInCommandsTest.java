@@ -1,6 +1,5 @@
 package dev.huck.runtime.command;
 
-import dev.huck.runtime.process.HuckVersion;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,7 +9,6 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.huck.raft.api.Applier;
-import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
@@ -18,8 +16,10 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.api.Role;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.admin.Role;
+import dev.huck.raft.api.Arity;
+import dev.huck.runtime.process.HuckVersion;
 import dev.huck.runtime.testing.CommandProcessingFixture;
 import dev.huck.runtime.testing.CommandProcessingFixture.TestClient;
 import dev.huck.runtime.testing.MemoryDisk;

@@ -65,18 +65,9 @@ class CommandPreparerTest {
                 String refusal = caller.refusal(Command.of("secret"));
                 String text = caller.name() + " " + caller.protocol() + " " + refusal;
                 applier.reply(reply -> reply.text(text));
-            } else if (command.name().equals("where")) {
-                String text =
-                        applier.caller().database() + " " + applier.caller().subscribes();
-                applier.reply(reply -> reply.text(text));
             } else {
                 commands.dispatch(applier, command);
             }
-        }
-
-        @Override
-        public int databases() {
-            return 4;
         }
 
         @Override
@@ -144,13 +135,5 @@ class CommandPreparerTest {
         shell.commit("raft publish news a");
         shell.manualThread.run();
         assertEquals("+OK", connection.received());
-    }
-
-    @Test
-    void machineSeesWhetherCallerIsSubscribed() {
-        answer("subscribe news");
-        assertEquals("$0 true", answer("where"));
-        answer("unsubscribe");
-        assertEquals("$0 false", answer("where"));
     }
 }

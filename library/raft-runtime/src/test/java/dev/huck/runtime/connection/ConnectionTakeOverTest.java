@@ -1,5 +1,6 @@
 package dev.huck.runtime.connection;
 
+import dev.huck.raft.api.redis.RedisApplier;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -38,7 +39,7 @@ class ConnectionTakeOverTest {
             if (command.name().equals("inc")) {
                 applier.write((context, same, reply) -> reply.integer(1), command);
             } else {
-                applier.takeOver(by -> bytes -> {});
+                RedisApplier.of(applier).takeOver(by -> bytes -> {});
             }
         }
 

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.common.SharedBudget;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.ReadOptions;
-import dev.huck.raft.api.internal.SharedBudget;
 import dev.huck.runtime.engine.EngineTraits;
 import dev.huck.runtime.entry.CommandOrigin;
 import dev.huck.runtime.env.BatchExecutor;

@@ -7,13 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.ClusterHealth;
 import dev.huck.raft.api.ClusterHealth.Problem;
-import dev.huck.raft.api.ConfigurationInfo;
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.Role;
-import dev.huck.raft.api.VersionRange;
-import dev.huck.raft.api.Voting;
+import dev.huck.raft.api.admin.ConfigurationInfo;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.Role;
+import dev.huck.raft.api.admin.Voting;
 import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.group.directory.GroupRecord;
 import dev.huck.runtime.group.directory.NodeAttributes;
@@ -73,8 +72,8 @@ class HealthPollerTest {
                             id.charAt(0),
                             id,
                             Voting.VOTER,
-                            new VersionRange(1, older.contains(id) ? 4 : 5),
-                            new VersionRange(1, 1),
+                            new MemberInfo.Versions(1, older.contains(id) ? 4 : 5),
+                            new MemberInfo.Versions(1, 1),
                             OptionalLong.empty()))
                     .toList();
             ConfigurationInfo configuration = new ConfigurationInfo(1, true, false, false, 4, 1);

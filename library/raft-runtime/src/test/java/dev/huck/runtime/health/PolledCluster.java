@@ -4,14 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.ClusterHealth;
 import dev.huck.raft.api.ClusterHealth.NodeDetails;
-import dev.huck.raft.api.ConfigurationInfo;
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.NodeProblem;
-import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.Role;
-import dev.huck.raft.api.VersionRange;
-import dev.huck.raft.api.Voting;
+import dev.huck.raft.api.admin.ConfigurationInfo;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.NodeProblem;
+import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.Role;
+import dev.huck.raft.api.admin.Voting;
 import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.process.VersionHold;
 import dev.huck.runtime.testing.ManualEventThread;
@@ -124,8 +123,8 @@ final class PolledCluster {
                             each.charAt(0),
                             each,
                             Voting.VOTER,
-                            new VersionRange(1, protocol),
-                            new VersionRange(1, 1),
+                            new MemberInfo.Versions(1, protocol),
+                            new MemberInfo.Versions(1, 1),
                             OptionalLong.empty()))
                     .toList();
             ConfigurationInfo configuration = new ConfigurationInfo(1, true, false, false, protocol, 1);

@@ -2,8 +2,8 @@ package dev.huck.runtime.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.raft.api.NodeProblem;
-import dev.huck.raft.api.NodeProblem.Kind;
+import dev.huck.raft.api.admin.NodeProblem;
+import dev.huck.raft.api.admin.NodeProblem.Kind;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

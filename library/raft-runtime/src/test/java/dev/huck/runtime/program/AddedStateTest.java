@@ -8,7 +8,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
-import dev.huck.raft.api.VersionAware;
+import dev.huck.raft.api.SchemaAware;
 import dev.huck.runtime.cluster.Configuration;
 import dev.huck.runtime.cluster.Member;
 import java.io.DataInput;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class AddedStateTest {
     /** Version 2 adds {@code added}. A negative {@code kept} can't be saved. */
-    private static final class Counters implements Machine, VersionAware {
+    private static final class Counters implements Machine, SchemaAware {
         long kept;
         long added;
 

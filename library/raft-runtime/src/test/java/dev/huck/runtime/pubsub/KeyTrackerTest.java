@@ -1,5 +1,6 @@
 package dev.huck.runtime.pubsub;
 
+import dev.huck.raft.api.redis.RedisSession;
 import static dev.huck.raft.api.Arity.arity;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -12,7 +13,6 @@ import dev.huck.raft.api.KeyListener;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.runtime.metrics.ClientCounters;
 import dev.huck.runtime.testing.CommandProcessingFixture;
 import dev.huck.runtime.testing.CommandProcessingFixture.TestClient;
@@ -86,7 +86,7 @@ class KeyTrackerTest {
         leader.files.run();
         CommandProcessingFixture follower = new CommandProcessingFixture(disk, ReportingCounterMachine::new);
         TestClient client = follower.connect();
-        client.session.track(new TrackingOptions(
+        client.session.track(new RedisSession.TrackingOptions(
                 List.of(), false, (sink, keys) -> sink.simple(keys == null ? "all" : new String(keys.get(0), UTF_8))));
         assertEquals("+OK :0", client.read(Consistency.LOW, "get a").received());
 
@@ -103,7 +103,7 @@ class KeyTrackerTest {
         CommandProcessingFixture shard = new CommandProcessingFixture(new MemoryDisk(), ReportingCounterMachine::new);
         shard.context.counters().shareWith(new ClientCounters(0, Map::of), limit -> limit / 10_000, () -> {});
         TestClient client = shard.connect();
-        client.session.track(new TrackingOptions(List.of(), false, (sink, keys) -> sink.simple("invalid")));
+        client.session.track(new RedisSession.TrackingOptions(List.of(), false, (sink, keys) -> sink.simple("invalid")));
         assertEquals("+OK :0", client.read(Consistency.LOW, "get a").received());
         String replies =
                 client.read(Consistency.LOW, "get " + "k".repeat(20_000)).received();

@@ -7,7 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.api.internal.SharedBudget;
+import dev.huck.common.SharedBudget;
 import dev.huck.runtime.pubsub.state.MessageSource;
 import dev.huck.runtime.pubsub.state.PublishedMessage;
 import java.util.List;

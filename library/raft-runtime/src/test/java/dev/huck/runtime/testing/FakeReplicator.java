@@ -1,13 +1,12 @@
 package dev.huck.runtime.testing;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.ConfigurationInfo;
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.MembershipChange;
-import dev.huck.raft.api.NodeStatus;
-import dev.huck.raft.api.Role;
-import dev.huck.raft.api.VersionRange;
-import dev.huck.raft.api.Voting;
+import dev.huck.raft.api.admin.ConfigurationInfo;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.MembershipChange;
+import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.Role;
+import dev.huck.raft.api.admin.Voting;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.runtime.cluster.Configuration;
 import dev.huck.runtime.cluster.Member;
@@ -269,16 +268,16 @@ public final class FakeReplicator implements Replicator, Proposer, ClusterAdmin 
                         1,
                         "127.0.0.1:7481",
                         Voting.VOTER,
-                        new VersionRange(1, 2),
-                        VersionRange.ONE,
+                        new MemberInfo.Versions(1, 2),
+                        new MemberInfo.Versions(1, 1),
                         OptionalLong.of(10)),
                 new MemberInfo(
                         "two",
                         2,
                         "127.0.0.1:7482",
                         Voting.VOTER,
-                        VersionRange.ONE,
-                        VersionRange.ONE,
+                        new MemberInfo.Versions(1, 1),
+                        new MemberInfo.Versions(1, 1),
                         OptionalLong.empty()));
         ConfigurationInfo configuration = new ConfigurationInfo(4, true, false, false, protocol, 1);
         return new NodeStatus("one", 1, 9, role, 3, leader, 12, 11, appliedIndex, 5, members, configuration);

@@ -1,5 +1,6 @@
 package dev.huck.runtime.testing;
 
+import dev.huck.raft.api.redis.RedisWriteContext;
 import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
@@ -19,7 +20,7 @@ public final class FloodMachine implements Machine {
             .write("reply", arity(1), (context, command, reply) -> reply.bulk(new byte[(int) command.integer(0)]))
             .write("script", arity(1), (context, command, reply) -> {
                 for (int i = 0; i < command.integer(0); i++) {
-                    context.ranInScript(Command.of("set", "key", "v".repeat(1000)), 0, null);
+                    RedisWriteContext.of(context).ranInScript(Command.of("set", "key", "v".repeat(1000)), 0, null);
                 }
                 reply.ok();
             })

@@ -1,5 +1,6 @@
 package dev.huck.runtime.testing;
 
+import dev.huck.raft.api.redis.RedisCaller;
 import static dev.huck.raft.api.Arity.arity;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -116,8 +117,8 @@ public abstract class QueueMachineTestBase {
         @Override
         public void command(Applier applier, Command command) {
             if (command.name().equals("put")) {
-                applier.caller().attach(command.string(0));
-                applier.replace(Command.of("push", "put " + applier.caller().attachment()));
+                RedisCaller.of(applier.caller()).attach(command.string(0));
+                applier.replace(Command.of("push", "put " + RedisCaller.of(applier.caller()).attachment()));
             } else {
                 commands.dispatch(applier, command);
             }

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
-import dev.huck.raft.api.KeySpec;
+import dev.huck.raft.api.Arity;
+import dev.huck.raft.api.command.KeySpec;
 import java.nio.charset.Charset;
 import java.util.Arrays;
 import java.util.List;

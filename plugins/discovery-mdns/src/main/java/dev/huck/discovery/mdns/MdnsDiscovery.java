@@ -1,6 +1,6 @@
 package dev.huck.discovery.mdns;
 
-import dev.huck.raft.api.internal.HostPort;
+import dev.huck.common.HostPort;
 import dev.huck.raft.api.spi.Discovery;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,8 +1,8 @@
 package dev.huck.engine.ratis;
 
+import dev.huck.common.PeerSecretKeys;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.internal.PeerSecretKeys;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

@@ -3,11 +3,11 @@ package dev.huck.engine.ratis;
 import static dev.huck.engine.ratis.RatisReplicator.requireWired;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.ConfigurationInfo;
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.MembershipChange;
-import dev.huck.raft.api.NodeStatus;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.ConfigurationInfo;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.MembershipChange;
+import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.runtime.cluster.Configuration;
 import dev.huck.runtime.cluster.Member;
 import dev.huck.runtime.engine.ClusterAdmin;

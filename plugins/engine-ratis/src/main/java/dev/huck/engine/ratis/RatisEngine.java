@@ -1,9 +1,10 @@
 package dev.huck.engine.ratis;
 
+import dev.huck.common.PathNames;
+import dev.huck.common.TransportCheck;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.spi.Engine;
 import dev.huck.runtime.disk.FileSystemDisk;
 import dev.huck.runtime.disk.IoErrors;
 import java.io.IOException;
@@ -13,7 +14,7 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /** The engine {@code ratis}: Apache Ratis replicates the log, and Huck serves the clients. */
-public final class RatisEngine implements Engine {
+public final class RatisEngine implements Node.Engine {
     static final String NAME = "ratis";
     /**
      * The java.util.logging logger of Ratis's bundled libraries, which are noisy. A strong reference is kept, because
@@ -51,6 +52,8 @@ public final class RatisEngine implements Engine {
 
     @Override
     public Node open(Options options, Supplier<? extends Machine> machine) {
+        PathNames.check(options);
+        TransportCheck.checkIfAny(options);
         return RatisNode.open(options, machine);
     }
 }

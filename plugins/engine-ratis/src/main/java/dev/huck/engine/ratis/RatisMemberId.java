@@ -1,6 +1,6 @@
 package dev.huck.engine.ratis;
 
-import dev.huck.raft.api.internal.HostPort;
+import dev.huck.common.HostPort;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

@@ -1,11 +1,11 @@
 package dev.huck.engine.ratis;
 
+import dev.huck.common.HostPort;
 import dev.huck.engine.ratis.NodeIdentityFile.JoinMode;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.MembershipChange;
-import dev.huck.raft.api.MembershipChange.Kind;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.internal.HostPort;
+import dev.huck.raft.api.admin.MembershipChange;
+import dev.huck.raft.api.admin.MembershipChange.Kind;
 import dev.huck.runtime.cluster.ProgramSummary;
 import dev.huck.runtime.engine.ClusterAdmin;
 import dev.huck.runtime.env.EventThread;

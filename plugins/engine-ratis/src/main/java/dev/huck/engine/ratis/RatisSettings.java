@@ -1,7 +1,7 @@
 package dev.huck.engine.ratis;
 
+import dev.huck.common.HostPort;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.internal.HostPort;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.huck.engine.ratis;
 
+import dev.huck.common.Exposure;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.internal.Exposure;
 import java.util.Optional;
 
 /**

@@ -1,8 +1,8 @@
 package dev.huck.engine.ratis;
 
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.MembershipChange;
-import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.admin.MembershipChange;
+import dev.huck.raft.api.admin.NodeStatus;
 import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.snapshot.SnapshotScheduler;
 import java.io.IOException;

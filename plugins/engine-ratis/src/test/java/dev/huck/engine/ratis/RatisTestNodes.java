@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.Voting;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.MembershipChange;
+import dev.huck.raft.api.admin.Voting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -13,15 +13,15 @@ import dev.huck.raft.api.CommitPoint;
 import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.Node;
-import dev.huck.raft.api.NodeEvent;
 import dev.huck.raft.api.NodeListener;
-import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.VersionRange;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.MembershipChange;
+import dev.huck.raft.api.admin.NodeEvent;
+import dev.huck.raft.api.admin.NodeStatus;
 import java.io.DataInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -188,7 +188,7 @@ class RatisUpgradeTest {
     }
 
     private static Map<String, VersionRange> recorded(NodeStatus status) {
-        return status.members().stream().collect(Collectors.toMap(MemberInfo::id, MemberInfo::machine));
+        return status.members().stream().collect(Collectors.toMap(MemberInfo::id, member -> new VersionRange(member.machine().oldest(), member.machine().newest())));
     }
 
     private void awaitVersion(String id, int version) throws InterruptedException {

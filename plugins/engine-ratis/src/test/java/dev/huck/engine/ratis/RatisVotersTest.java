@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.example.clone.CloneMachine;
 import dev.huck.harness.Await;
-import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.MembershipChange;
+import dev.huck.raft.api.admin.Role;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

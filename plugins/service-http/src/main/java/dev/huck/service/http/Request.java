@@ -1,9 +1,9 @@
 package dev.huck.service.http;
 
+import dev.huck.common.PermissionHolder;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Node;
-import dev.huck.raft.api.internal.PermissionHolder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

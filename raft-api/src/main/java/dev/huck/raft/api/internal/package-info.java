@@ -1,6 +1,2 @@
-/**
- * Code shared by Huck's own modules; not part of the API. Released versions of those modules link against this package
- * and run on the current API, so its public names must stay.
- */
-@org.jspecify.annotations.NullMarked
+/** Helpers of the API that Huck's other modules use too; not part of the API. They use no type of the API. */
 package dev.huck.raft.api.internal;

@@ -23,11 +23,9 @@ public interface Gateway {
      * The id for the transport's first client, from which later ids count up. The engine chooses it so that an id names
      * no client of another node or of an earlier run. Called once.
      *
-     * @return a positive number; 1 by default
+     * @return a positive number
      */
-    default long firstClientId() {
-        return 1;
-    }
+    long firstClientId();
 
     /**
      * Called when a frame has arrived from a peer.
@@ -46,10 +44,7 @@ public interface Gateway {
      * @return false if the frame is for another node, so the sender has a wrong address for that node; or if it is
      *     damaged
      */
-    default boolean received(byte[] frame, Consumer<String> sender) {
-        received(frame);
-        return true;
-    }
+    boolean received(byte[] frame, Consumer<String> sender);
 
     /**
      * Reports that an attempt to connect to a peer has failed, as happens when the peer's process has ended. Calling
@@ -58,26 +53,22 @@ public interface Gateway {
      *
      * @param address the peer, as given to {@link Transport#send}
      */
-    default void unreachable(String address) {}
+    void unreachable(String address);
 
     /**
      * Whether this node is a master in the reply to {@code HELLO}: the leader, or any node of a cluster with shards.
      *
-     * @return the node's current view; true by default
+     * @return the node's current view
      */
-    default boolean leads() {
-        return true;
-    }
+    boolean leads();
 
     /**
      * Whether this node is a master for the clients of a port.
      *
      * @param clusterPortIndex see {@link ClientConnection#clusterPortIndex}
-     * @return {@link #leads} by default
+     * @return true for a master
      */
-    default boolean isMasterAt(int clusterPortIndex) {
-        return leads();
-    }
+    boolean isMasterAt(int clusterPortIndex);
 
     /**
      * Opens an in-process client that acts for a connection of another {@link Protocol}. The client has the permissions
@@ -86,31 +77,23 @@ public interface Gateway {
      * @param remote the address of the connection's client
      * @return the client; close it together with the connection
      */
-    default Client client(String remote) {
-        throw new UnsupportedOperationException(
-                "this Gateway does not override client(String), which connections of other protocols need");
-    }
+    Client client(String remote);
 
     /**
      * Disconnects the in-process clients that act for connections of a user, such as those of {@link #client}. The
      * transport calls this for {@code CLIENT KILL USER}, because it does not know the users of those connections.
      *
      * @param user the user's name
-     * @return the number of disconnected clients; 0 by default
+     * @return the number of disconnected clients
      */
-    default int disconnectClientsOf(String user) {
-        return 0;
-    }
+    int disconnectClientsOf(String user);
 
     /**
      * The node, for connections of another {@link Protocol} that show the node's status.
      *
      * @return the running node
      */
-    default Node node() {
-        throw new UnsupportedOperationException(
-                "this Gateway does not override node(), which connections of other protocols need");
-    }
+    Node node();
 
     /**
      * Checks whether the given credentials permit a command, without running the command.
@@ -119,9 +102,7 @@ public interface Gateway {
      * @param user the user name that the client gave; empty for none
      * @param password the password that the client gave; empty for none
      * @param command the command
-     * @return true if the command is permitted; true by default, as on a node without passwords
+     * @return true if the command is permitted
      */
-    default boolean may(String remote, String user, String password, Command command) {
-        return true;
-    }
+    boolean may(String remote, String user, String password, Command command);
 }

@@ -1,5 +1,6 @@
 package dev.huck.raft.api.spi;
 
+import dev.huck.raft.api.internal.ProcessLocks;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;

@@ -1,14 +1,10 @@
 package dev.huck.raft.api.spi;
 
+import dev.huck.raft.api.internal.ProviderLoader;
 import dev.huck.raft.api.HuckException;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.ServiceConfigurationError;
-import java.util.ServiceLoader;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,17 +12,6 @@ import org.slf4j.LoggerFactory;
 /** Finds engines, log stores and transports on the module path or class path. */
 public final class Providers {
     private static final Logger LOG = LoggerFactory.getLogger(Providers.class);
-    /** Preferred names, in order, if several providers are available and none is named. */
-    private static final Map<Class<?>, List<String>> DEFAULTS = Map.of(
-            Engine.class, List.of("raft"),
-            LogStoreProvider.class, List.of("segment", "lmdb"),
-            TransportProvider.class, List.of("redcon"));
-
-    /** The Maven artifacts of Huck's own providers, by the provider's name. */
-    private static final Map<Class<?>, Map<String, String>> ARTIFACTS = Map.of(
-            Engine.class, Map.of("raft", "raft-core", "ratis", "engine-ratis"),
-            LogStoreProvider.class, Map.of("segment", "log-segment", "lmdb", "log-lmdb", "chronicle", "log-chronicle"),
-            TransportProvider.class, Map.of("redcon", "transport-redcon"));
 
     private Providers() {}
 
@@ -38,10 +23,7 @@ public final class Providers {
      * @return a clause that starts with a semicolon; empty if Huck has no such provider
      */
     public static String missingArtifactHint(Class<?> service, String wanted) {
-        String name =
-                wanted.isEmpty() ? DEFAULTS.getOrDefault(service, List.of("")).get(0) : wanted;
-        String artifact = ARTIFACTS.getOrDefault(service, Map.of()).get(name);
-        return artifact == null ? "" : "; add the dependency dev.huck:" + artifact;
+        return ProviderLoader.artifactHint(service, wanted);
     }
 
     /**
@@ -67,35 +49,7 @@ public final class Providers {
         if (at >= 0) {
             return found.get(at);
         }
-        String there = names.isEmpty() ? "none is on the module path or the class path" : "there are " + names;
-        throw new HuckException.StartFailed(
-                "ERR no " + service.getSimpleName() + (wanted.isEmpty() ? " chosen" : " '" + wanted + "'") + ": "
-                        + there + missingArtifactHint(service, wanted),
-                null);
-    }
-
-    /**
-     * Returns the engine for a directory: the engine with the given name, else the engine whose data is in the
-     * directory, else the preferred {@linkplain Engine#isComplete complete} engine.
-     *
-     * @param wanted the name; may be empty
-     * @param directory the node's directory; may not exist
-     * @return the engine
-     * @throws HuckException.StartFailed if there is none
-     */
-    public static Engine engine(String wanted, Path directory) {
-        return engine(wanted, directory, all(Engine.class));
-    }
-
-    static Engine engine(String wanted, Path directory, List<Engine> found) {
-        List<Engine> there =
-                found.stream().filter(engine -> engine.existsIn(directory)).toList();
-        if (there.isEmpty() && wanted.isEmpty() && found.size() > 1) {
-            there = found.stream().filter(Engine::isComplete).toList();
-        }
-        return wanted.isEmpty() && !there.isEmpty()
-                ? preferred(Engine.class, Engine::name, there)
-                : choose(Engine.class, Engine::name, wanted, found);
+        throw new HuckException.StartFailed(ProviderLoader.missing(service, wanted, names), null);
     }
 
     /**
@@ -110,7 +64,7 @@ public final class Providers {
      */
     public static <S> S preferred(Class<S> service, Function<S, String> name, List<S> there) {
         List<String> names = there.stream().map(name).toList();
-        for (String preferred : DEFAULTS.getOrDefault(service, List.of())) {
+        for (String preferred : ProviderLoader.defaults(service)) {
             int at = names.indexOf(preferred);
             if (at >= 0) {
                 return there.get(at);
@@ -136,34 +90,6 @@ public final class Providers {
      * @throws HuckException.StartFailed if one can't be loaded
      */
     public static <S> List<S> all(Class<S> service) {
-        List<S> found = new ArrayList<>();
-        try {
-            load(service).forEach(found::add);
-        } catch (ServiceConfigurationError | LinkageError e) {
-            throw new HuckException.StartFailed(
-                    "ERR a provider of " + service.getSimpleName() + " can't be loaded: " + describe(e), e);
-        }
-        return found;
-    }
-
-    private static String describe(Error error) {
-        // JDK 17 wraps the error of a provider that can't be linked, and JDK 25 does not.
-        Throwable cause = error instanceof ServiceConfigurationError ? error.getCause() : error;
-        if (cause instanceof NoClassDefFoundError missing && missing.getCause() instanceof ClassNotFoundException) {
-            String name = String.valueOf(missing.getMessage()).replace('/', '.');
-            return "the class " + name + " is missing"
-                    + (name.startsWith("dev.huck.runtime.") ? "; add the dependency dev.huck:raft-runtime" : "");
-        }
-        return String.valueOf(error.getMessage());
-    }
-
-    private static <S> ServiceLoader<S> load(Class<S> service) {
-        // If the application has its own module layer, that layer finds more providers than the class loader.
-        ModuleLayer layer = service.getModule().getLayer();
-        ClassLoader loader = Thread.currentThread().getContextClassLoader();
-        if (layer != null && layer != ModuleLayer.boot()) {
-            return ServiceLoader.load(layer, service);
-        }
-        return loader == null ? ServiceLoader.load(service) : ServiceLoader.load(service, loader);
+        return ProviderLoader.all(service, HuckException.StartFailed::new);
     }
 }

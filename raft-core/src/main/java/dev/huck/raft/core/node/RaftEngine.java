@@ -1,13 +1,12 @@
 package dev.huck.raft.core.node;
 
+import dev.huck.common.PathNames;
+import dev.huck.common.TransportCheck;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.spi.Engine;
-import dev.huck.raft.api.spi.LogStoreProvider;
-import dev.huck.raft.api.spi.Providers;
 import dev.huck.raft.core.offline.OfflineNodeDirectory;
 import dev.huck.raft.core.replica.recovery.NodeStartup;
 import dev.huck.runtime.backup.BackupRestorer;
@@ -29,7 +28,7 @@ import java.util.stream.Stream;
  * The provider of the default engine, named {@code raft}. It implements Raft as described in Ongaro's dissertation and
  * as done by etcd.
  */
-public final class RaftEngine implements Engine {
+public final class RaftEngine implements Node.Engine {
 
     /** Creates the engine; called by {@link java.util.ServiceLoader}. */
     public RaftEngine() {}
@@ -43,15 +42,6 @@ public final class RaftEngine implements Engine {
     @Override
     public boolean existsIn(Path directory) {
         return Stream.of("node", LogFolder.NAME, "snapshots").anyMatch(name -> Files.exists(directory.resolve(name)));
-    }
-
-    /**
-     * The server, the test kit and the engine for Ratis bring this module. So only a durable log store on the path shows
-     * that the application wants this engine.
-     */
-    @Override
-    public boolean isComplete() {
-        return Providers.all(LogStoreProvider.class).stream().anyMatch(LogStoreProvider::isDurable);
     }
 
     @Override
@@ -79,11 +69,17 @@ public final class RaftEngine implements Engine {
 
     @Override
     public Node open(Options options, Supplier<? extends Machine> machine) {
+        PathNames.check(options);
+        TransportCheck.checkIfAny(options);
         return RaftNode.open(options, machine);
     }
 
     @Override
     public NodeDirectory directory(Path directory) {
+        String refusal = PathNames.refusalForBackup(directory);
+        if (refusal != null) {
+            throw new HuckException.StartFailed("ERR " + refusal, null);
+        }
         return OfflineNodeDirectory.open(directory);
     }
 }

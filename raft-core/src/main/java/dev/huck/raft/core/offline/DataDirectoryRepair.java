@@ -1,8 +1,7 @@
 package dev.huck.raft.core.offline;
 
-import dev.huck.raft.api.DirectoryChange;
-import dev.huck.raft.api.DirectoryDamage;
-import dev.huck.raft.api.NodeEvent;
+import dev.huck.raft.api.NodeDirectory;
+import dev.huck.raft.api.admin.NodeEvent;
 import dev.huck.raft.core.replica.recovery.OfflineRecovery;
 import dev.huck.raft.core.replica.recovery.StartupLogRecovery;
 import dev.huck.runtime.disk.LogFolder;
@@ -16,14 +15,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isOpened whether the log can be opened and its end is known
  */
-record DataDirectoryRepair(OfflineNodeDirectory node, boolean isOpened, List<DirectoryDamage> damages)
-        implements DirectoryChange {
+record DataDirectoryRepair(OfflineNodeDirectory node, boolean isOpened, List<NodeDirectory.Damage> damages)
+        implements NodeDirectory.Change {
 
-    private static boolean isLogDamage(DirectoryDamage damage) {
+    private static boolean isLogDamage(NodeDirectory.Damage damage) {
         return damage.file().equals(LogFolder.NAME);
     }
 
-    private @Nullable DirectoryDamage firstLogDamage() {
+    private NodeDirectory.@Nullable Damage firstLogDamage() {
         return damages.stream()
                 .filter(DataDirectoryRepair::isLogDamage)
                 .findFirst()
@@ -33,7 +32,7 @@ record DataDirectoryRepair(OfflineNodeDirectory node, boolean isOpened, List<Dir
     @Override
     public List<String> steps() {
         List<String> steps = new ArrayList<>();
-        for (DirectoryDamage damage : damages) {
+        for (NodeDirectory.Damage damage : damages) {
             if (damage.file().equals("node")) {
                 steps.add("Rewrite the damaged copy in the file node from the intact one.");
             } else if (damage.file().equals(DataDirectoryScan.SALVAGED_TAIL)) {
@@ -45,7 +44,7 @@ record DataDirectoryRepair(OfflineNodeDirectory node, boolean isOpened, List<Dir
                 steps.add("Keep " + damage.file() + " as " + damage.file() + ".bad, and use the previous snapshot.");
             }
         }
-        DirectoryDamage first = firstLogDamage();
+        NodeDirectory.Damage first = firstLogDamage();
         if (first != null && canTruncateAt(first)) {
             steps.add("Truncate the log before entry " + first.index()
                     + ", and save the intact entries after it in the file remnant.");
@@ -60,13 +59,13 @@ record DataDirectoryRepair(OfflineNodeDirectory node, boolean isOpened, List<Dir
      * Whether the log can be truncated at the damage, keeping its intact entries: the damaged index and the log's end
      * must be known.
      */
-    private boolean canTruncateAt(DirectoryDamage first) {
+    private boolean canTruncateAt(NodeDirectory.Damage first) {
         return first.index() > 0 && isOpened;
     }
 
     @Override
     public List<String> losses() {
-        DirectoryDamage first = firstLogDamage();
+        NodeDirectory.Damage first = firstLogDamage();
         if (first == null) {
             return List.of();
         }

@@ -1,8 +1,6 @@
 package dev.huck.raft.core.offline;
 
-import dev.huck.raft.api.DirectoryCheck;
-import dev.huck.raft.api.DirectoryDamage;
-import dev.huck.raft.api.DirectoryInfo;
+import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.api.spi.LogStore;
@@ -38,7 +36,7 @@ final class DataDirectoryScan {
     /** The name of the file with the salvaged tail of a truncated log. */
     static final String SALVAGED_TAIL = "remnant";
 
-    private final Consumer<DirectoryDamage> damages;
+    private final Consumer<NodeDirectory.Damage> damages;
     private final List<SnapshotInfo> snapshots = new ArrayList<>();
     private @Nullable NodeRecord record;
     private @Nullable String backend;
@@ -59,7 +57,7 @@ final class DataDirectoryScan {
     /** Where the log ended before it was truncated because of damage; only set until the log is complete again. */
     private LogPosition endBeforeDamage = LogPosition.START;
 
-    private DataDirectoryScan(Consumer<DirectoryDamage> damages) {
+    private DataDirectoryScan(Consumer<NodeDirectory.Damage> damages) {
         this.damages = damages;
     }
 
@@ -69,7 +67,7 @@ final class DataDirectoryScan {
      * @param log the log's folder
      * @throws IOException if something can't be read for another reason than damage
      */
-    static DataDirectoryScan scan(Disk disk, Path log, Consumer<DirectoryDamage> damages) throws IOException {
+    static DataDirectoryScan scan(Disk disk, Path log, Consumer<NodeDirectory.Damage> damages) throws IOException {
         DataDirectoryScan found = new DataDirectoryScan(damages);
         found.readIdentity(disk);
         found.readSnapshots(disk);
@@ -84,10 +82,10 @@ final class DataDirectoryScan {
     }
 
     private void report(String file, long index, String what) {
-        report(new DirectoryDamage(file, index, index, what));
+        report(new NodeDirectory.Damage(file, index, index, what));
     }
 
-    private void report(DirectoryDamage damage) {
+    private void report(NodeDirectory.Damage damage) {
         corrupt += damage.through() - damage.index() + 1;
         isLogIntact &= !damage.file().equals(LOG);
         damages.accept(damage);
@@ -158,7 +156,7 @@ final class DataDirectoryScan {
 
             @Override
             public void damaged(long index, long through, String what) {
-                report(new DirectoryDamage(LOG, index, through, copy.withOriginalPath(what)));
+                report(new NodeDirectory.Damage(LOG, index, through, copy.withOriginalPath(what)));
             }
         });
     }
@@ -297,14 +295,14 @@ final class DataDirectoryScan {
         return stampEnd;
     }
 
-    DirectoryCheck check() {
+    NodeDirectory.Check check() {
         boolean empty = last.index() == base.index();
-        return new DirectoryCheck(
+        return new NodeDirectory.Check(
                 entries, empty ? 0 : base.index() + 1, empty ? 0 : last.index(), last.term(), corrupt);
     }
 
-    DirectoryInfo info(Path directory, List<DirectoryDamage> found) {
-        return new DirectoryInfo(
+    NodeDirectory.Info info(Path directory, List<NodeDirectory.Damage> found) {
+        return new NodeDirectory.Info(
                 directory.toString(),
                 false,
                 Optional.ofNullable(record).map(DataDirectoryScan::identity),
@@ -317,8 +315,8 @@ final class DataDirectoryScan {
                 found);
     }
 
-    private static DirectoryInfo.Identity identity(NodeRecord node) {
-        return new DirectoryInfo.Identity(
+    private static NodeDirectory.Info.Identity identity(NodeRecord node) {
+        return new NodeDirectory.Info.Identity(
                 node.nodeId(),
                 node.storeId(),
                 node.clusterId(),
@@ -331,10 +329,10 @@ final class DataDirectoryScan {
                 node.loss() == DataLossCause.NONE ? "no" : node.loss().name().toLowerCase(Locale.ROOT));
     }
 
-    private DirectoryInfo.Log log(String name) {
-        DirectoryCheck check = check();
+    private NodeDirectory.Info.Log log(String name) {
+        NodeDirectory.Check check = check();
         Optional<Instant> time = entries == 0 ? Optional.empty() : Optional.of(LoggedEntryDecoder.time(lastStamp));
-        return new DirectoryInfo.Log(
+        return new NodeDirectory.Info.Log(
                 name, check.first(), check.last(), check.term(), time, bytes, endBeforeDamage.index());
     }
 }

@@ -1,6 +1,6 @@
 package dev.huck.raft.core.offline;
 
-import dev.huck.raft.api.DirectoryChange;
+import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.spi.CorruptLogException;
@@ -55,7 +55,7 @@ record ForceNewCluster(
         NodeRecord record,
         DataDirectoryScan found,
         @Nullable OperatorDroppedCommands dropped)
-        implements DirectoryChange {
+        implements NodeDirectory.Change {
     /** The name given to a node whose identity is lost. */
     private static final String SURVIVOR = "survivor";
 

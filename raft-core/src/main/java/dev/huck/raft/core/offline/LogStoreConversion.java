@@ -1,7 +1,6 @@
 package dev.huck.raft.core.offline;
 
-import dev.huck.raft.api.DirectoryChange;
-import dev.huck.raft.api.DirectoryCheck;
+import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.spi.LogStore;
@@ -16,8 +15,8 @@ import java.util.List;
  * it, entry by entry.
  */
 record LogStoreConversion(
-        OfflineNodeDirectory node, DirectoryCheck log, String sourceBackend, LogStoreProvider targetProvider)
-        implements DirectoryChange {
+        OfflineNodeDirectory node, NodeDirectory.Check log, String sourceBackend, LogStoreProvider targetProvider)
+        implements NodeDirectory.Change {
     /** The folder of a new log that is to replace the current one. */
     static final String NEW_LOG_FOLDER = "log.new";
 

@@ -2,12 +2,7 @@ package dev.huck.raft.core.offline;
 
 import dev.huck.runtime.backup.BackupPath;
 import java.util.Optional;
-import dev.huck.raft.api.DirectoryChange;
-import dev.huck.raft.api.DirectoryCheck;
-import dev.huck.raft.api.DirectoryDamage;
-import dev.huck.raft.api.DirectoryInfo;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.LoggedEntry;
 import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.LogEntry;
@@ -163,17 +158,17 @@ public final class OfflineNodeDirectory implements NodeDirectory {
     }
 
     @Override
-    public DirectoryInfo info() {
-        List<DirectoryDamage> damages = new ArrayList<>();
+    public NodeDirectory.Info info() {
+        List<NodeDirectory.Damage> damages = new ArrayList<>();
         return scan(damages::add).info(directory, damages);
     }
 
     @Override
-    public DirectoryCheck verify(Consumer<DirectoryDamage> found) {
+    public NodeDirectory.Check verify(Consumer<NodeDirectory.Damage> found) {
         return scan(found).check();
     }
 
-    private DataDirectoryScan scan(Consumer<DirectoryDamage> damages) {
+    private DataDirectoryScan scan(Consumer<NodeDirectory.Damage> damages) {
         ensureLocked();
         try {
             return DataDirectoryScan.scan(disk, LogFolder.in(directory), damages);
@@ -183,7 +178,7 @@ public final class OfflineNodeDirectory implements NodeDirectory {
     }
 
     @Override
-    public void read(long from, long to, Consumer<LoggedEntry> sink) {
+    public void read(long from, long to, Consumer<NodeDirectory.Entry> sink) {
         ensureLocked();
         try (TemporaryLogCopy log = TemporaryLogCopy.of(LogFolder.in(directory))) {
             if (log == null) {
@@ -213,8 +208,8 @@ public final class OfflineNodeDirectory implements NodeDirectory {
     }
 
     @Override
-    public DirectoryChange repair() {
-        List<DirectoryDamage> damages = new ArrayList<>();
+    public NodeDirectory.Change repair() {
+        List<NodeDirectory.Damage> damages = new ArrayList<>();
         DataDirectoryScan found = scan(damages::add);
         if (found.record() == null && !damages.isEmpty()) {
             throw new HuckException.StorageFailed(
@@ -228,11 +223,11 @@ public final class OfflineNodeDirectory implements NodeDirectory {
     }
 
     @Override
-    public DirectoryChange convert(String backend) {
-        List<DirectoryDamage> damages = new ArrayList<>();
+    public NodeDirectory.Change convert(String backend) {
+        List<NodeDirectory.Damage> damages = new ArrayList<>();
         DataDirectoryScan found = scan(damages::add);
         if (!damages.isEmpty()) {
-            DirectoryDamage first = damages.get(0);
+            NodeDirectory.Damage first = damages.get(0);
             throw new HuckException.StorageFailed(
                     "ERR a damaged directory can't be converted (" + first.file() + ": " + first.what()
                             + "); repair it first",
@@ -242,12 +237,12 @@ public final class OfflineNodeDirectory implements NodeDirectory {
     }
 
     @Override
-    public DirectoryChange forceConfiguration() {
+    public NodeDirectory.Change forceConfiguration() {
         return ForceNewCluster.plan(this, scan(damage -> {}), null);
     }
 
     @Override
-    public DirectoryChange forceConfigurationBefore(long index, int ordinal) {
+    public NodeDirectory.Change forceConfigurationBefore(long index, int ordinal) {
         DataDirectoryScan found = scan(damage -> {});
         return ForceNewCluster.plan(this, found, OperatorDroppedCommands.from(this, found, index, ordinal));
     }

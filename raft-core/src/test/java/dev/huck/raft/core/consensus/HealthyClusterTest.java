@@ -2,7 +2,7 @@ package dev.huck.raft.core.consensus;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.core.consensus.ScriptedRaftCluster.ScriptedNode;
 import org.junit.jupiter.api.Test;
 

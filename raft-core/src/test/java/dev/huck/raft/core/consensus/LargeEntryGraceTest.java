@@ -3,7 +3,7 @@ package dev.huck.raft.core.consensus;
 import static dev.huck.raft.core.consensus.ScriptedRaftCluster.MILLIS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.runtime.entry.LogEntryCodec;
 import java.util.Arrays;

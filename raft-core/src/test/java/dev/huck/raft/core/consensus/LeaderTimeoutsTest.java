@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.core.consensus.ScriptedRaftCluster.ScriptedNode;
 import dev.huck.runtime.cluster.ConfigurationChange;
 import dev.huck.runtime.cluster.Member.SupportedVersions;

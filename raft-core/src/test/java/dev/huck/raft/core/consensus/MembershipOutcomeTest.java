@@ -2,7 +2,7 @@ package dev.huck.raft.core.consensus;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.runtime.cluster.ConfigurationChange;
 import dev.huck.runtime.cluster.Member.SupportedVersions;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.core.consensus.ScriptedRaftCluster.ScriptedNode;
 import dev.huck.runtime.cluster.ConfigurationChange;
 import dev.huck.runtime.cluster.HardState;

@@ -2,7 +2,7 @@ package dev.huck.raft.core.consensus;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Durability;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.consensus.ScriptedRaftCluster.ScriptedNode;

@@ -1,10 +1,10 @@
 package dev.huck.raft.core.node;
 
+import dev.huck.raft.api.Node;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.api.spi.Engine;
 import dev.huck.raft.api.spi.Providers;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -31,7 +31,7 @@ class RaftEngineTest {
         try (URLClassLoader loader = new URLClassLoader(jars, null)) {
             Thread.currentThread().setContextClassLoader(loader);
             Method all = loader.loadClass(Providers.class.getName()).getMethod("all", Class.class);
-            Class<?> engine = loader.loadClass(Engine.class.getName());
+            Class<?> engine = loader.loadClass(Node.Engine.class.getName());
             Throwable failure = assertThrows(InvocationTargetException.class, () -> all.invoke(null, engine))
                     .getCause();
             assertTrue(failure.getMessage().endsWith("add the dependency dev.huck:raft-runtime"), failure::toString);

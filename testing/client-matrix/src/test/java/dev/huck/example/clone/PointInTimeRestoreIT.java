@@ -15,7 +15,6 @@ import dev.huck.harness.NodeProcess;
 import dev.huck.harness.ProgramResult;
 import dev.huck.harness.RepositoryPaths;
 import dev.huck.harness.RespTestClient;
-import dev.huck.raft.api.ArchiveCoverage;
 import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.testkit.cluster.Ports;
 import java.io.IOException;
@@ -215,7 +214,7 @@ class PointInTimeRestoreIT {
 
     private static Instant completeUntil(Path backups) {
         try (NodeDirectory archive = NodeDirectory.open(backups)) {
-            return archive.coverage().map(ArchiveCoverage::completeUntil).orElse(Instant.EPOCH);
+            return archive.coverage().map(NodeDirectory.Coverage::completeUntil).orElse(Instant.EPOCH);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.huck.example.ticket;
 
+import dev.huck.raft.api.Node;
 import static dev.huck.example.ticket.UserProjects.ROOT;
 import static dev.huck.example.ticket.UserProjects.askNode;
 import static dev.huck.example.ticket.UserProjects.block;
@@ -80,7 +81,7 @@ class OwnProjectIT {
         }
         run(folder, "tar", "xzf", archive.toString());
         Path sources = folder.resolve(archive.getFileName().toString().replace(".tar.gz", ""));
-        String parts = "huck-bom,raft-api,raft-runtime,raft-core,log-segment,transport-redcon,service-http,"
+        String parts = "huck-bom,raft-api,huck-common,raft-runtime,raft-core,log-segment,transport-redcon,service-http,"
                 + "huck-server,raft-json,raft-testkit,huck-client";
         maven(sources, "install", "-DskipTests", "-pl", ":" + parts.replace(",", ",:"), "-am");
         for (String part : parts.split(",")) {

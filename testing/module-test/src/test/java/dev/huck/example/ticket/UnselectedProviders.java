@@ -4,7 +4,6 @@ import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.spi.Engine;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.api.spi.LogStoreProvider;
 import dev.huck.raft.api.spi.Transport;
@@ -20,7 +19,7 @@ import java.util.function.Supplier;
 public final class UnselectedProviders {
     /** The provider class for each service interface. */
     static final Map<Class<?>, Class<?>> PROVIDERS = Map.of(
-            Engine.class, OtherEngine.class,
+            Node.Engine.class, OtherEngine.class,
             LogStoreProvider.class, OtherLogStore.class,
             TransportProvider.class, OtherTransport.class);
 
@@ -33,7 +32,7 @@ public final class UnselectedProviders {
     }
 
     /** An engine that fails when it is opened. */
-    public static final class OtherEngine implements Engine {
+    public static final class OtherEngine implements Node.Engine {
         @Override
         public String name() {
             return NAME;

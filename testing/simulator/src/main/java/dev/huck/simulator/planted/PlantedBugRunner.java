@@ -1,7 +1,8 @@
 package dev.huck.simulator.planted;
 
+import dev.huck.common.HostPort;
+import dev.huck.common.Texts;
 import dev.huck.raft.api.Node;
-import dev.huck.raft.api.internal.Texts;
 import dev.huck.raft.core.node.RaftNode;
 import dev.huck.raft.testkit.sim.Simulation;
 import dev.huck.raft.testkit.sim.profile.SimulationRunSpec;
@@ -210,7 +211,7 @@ public final class PlantedBugRunner {
 
     private static String classPath() {
         List<String> places = new ArrayList<>();
-        for (Class<?> one : List.of(RaftNode.class, AbstractNode.class, Node.class, Logger.class)) {
+        for (Class<?> one : List.of(RaftNode.class, AbstractNode.class, HostPort.class, Node.class, Logger.class)) {
             try {
                 places.add(Path.of(one.getProtectionDomain()
                                 .getCodeSource()

@@ -1,6 +1,6 @@
 package dev.huck.simulator.search;
 
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.core.consensus.RaftEffect;
 import dev.huck.runtime.cluster.Configuration;

@@ -1,6 +1,6 @@
 package dev.huck.simulator.search;
 
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.simulator.core.DurableState;
 import dev.huck.simulator.search.ModelCheckClusterState.BoundedEvent;
 import dev.huck.simulator.search.ModelCheckStep.StepType;

@@ -1,6 +1,6 @@
 package dev.huck.simulator.search;
 
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.runtime.message.RaftMessage;
 import java.util.Arrays;
 

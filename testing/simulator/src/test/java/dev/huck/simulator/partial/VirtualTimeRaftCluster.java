@@ -1,7 +1,7 @@
 package dev.huck.simulator.partial;
 
 import dev.huck.raft.api.Durability;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.runtime.cluster.Configuration;
 import dev.huck.runtime.cluster.Configuration.Settings;
 import dev.huck.runtime.cluster.ConsensusLimits;

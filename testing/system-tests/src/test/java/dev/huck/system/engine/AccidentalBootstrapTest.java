@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.admin.MembershipChange;
 import dev.huck.raft.testkit.cluster.Ports;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.nio.file.Files;

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.huck.json.Machines;
 import dev.huck.raft.api.Client;
-import dev.huck.raft.api.DirectoryInfo;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.NodeDirectory;
@@ -240,7 +239,7 @@ class BackupRestoreTest {
         long index = backUp(backup);
         try (NodeDirectory file = NodeDirectory.open(backup)) {
             assertEquals(0, file.verify(damage -> fail(damage.toString())).corrupt());
-            DirectoryInfo info = file.info();
+            NodeDirectory.Info info = file.info();
             assertEquals(index, info.snapshots().get(0).index());
             assertEquals(3, info.members().size());
             assertThrows(HuckException.StartFailed.class, file::repair);

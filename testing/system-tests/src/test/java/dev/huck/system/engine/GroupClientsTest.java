@@ -1,5 +1,6 @@
 package dev.huck.system.engine;
 
+import dev.huck.raft.api.Node;
 import static dev.huck.system.engine.GroupTestCalls.done;
 import static dev.huck.system.engine.GroupTestCalls.ids;
 import static dev.huck.system.engine.GroupTestCalls.pipeline;
@@ -12,10 +13,9 @@ import dev.huck.harness.Await;
 import dev.huck.harness.RespTestClient;
 import dev.huck.json.Machines;
 import dev.huck.raft.api.Client;
-import dev.huck.raft.api.GroupInfo;
 import dev.huck.raft.api.Groups;
-import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.Write;
+import dev.huck.raft.api.admin.GroupInfo;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -385,7 +385,7 @@ class GroupClientsTest {
     @ValueSource(ints = {1, 3})
     void listenerGetsMessagesUntilItIsCancelled(int node) throws Exception {
         BlockingQueue<String> events = new LinkedBlockingQueue<>();
-        Runnable cancel = groups(node).listen("g", "news", new MessageListener() {
+        Runnable cancel = groups(node).listen("g", "news", new Node.MessageListener() {
             @Override
             public void received(byte[] message) {
                 events.add(new String(message, StandardCharsets.UTF_8));

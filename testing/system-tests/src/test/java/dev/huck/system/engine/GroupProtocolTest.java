@@ -13,7 +13,7 @@ import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.testkit.cluster.Ports;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;

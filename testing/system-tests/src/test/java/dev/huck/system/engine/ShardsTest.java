@@ -10,7 +10,7 @@ import dev.huck.example.clone.CloneMachine;
 import dev.huck.harness.Await;
 import dev.huck.harness.RespTestClient;
 import dev.huck.harness.RespTestClient.ErrorReply;
-import dev.huck.raft.api.GroupInfo;
+import dev.huck.raft.api.admin.GroupInfo;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.time.Duration;

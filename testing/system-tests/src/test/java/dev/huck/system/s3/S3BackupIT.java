@@ -16,7 +16,6 @@ import dev.huck.harness.MinioServer;
 import dev.huck.harness.NodeProcess;
 import dev.huck.harness.ProgramResult;
 import dev.huck.harness.RespTestClient;
-import dev.huck.raft.api.ArchiveCoverage;
 import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.testkit.cluster.Ports;
 import java.io.IOException;
@@ -104,7 +103,7 @@ class S3BackupIT {
 
     private Instant completeUntil() {
         try (NodeDirectory archive = NodeDirectory.open(backups)) {
-            return archive.coverage().map(ArchiveCoverage::completeUntil).orElse(Instant.EPOCH);
+            return archive.coverage().map(NodeDirectory.Coverage::completeUntil).orElse(Instant.EPOCH);
         }
     }
 

@@ -1,7 +1,6 @@
 package dev.huck.transport.redcon.client;
 
-import dev.huck.raft.api.spi.Session;
-import dev.huck.raft.api.spi.SessionDetails;
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.transport.redcon.io.ClientSocket;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +21,7 @@ public final class ClientInfo {
     private volatile String library = "";
     private volatile String libraryVersion = "";
     private volatile int protocol = 2;
-    private volatile @Nullable Session session;
+    private volatile @Nullable RedisSession session;
     private volatile @Nullable ClientTrackingSettings tracking;
     private volatile MovingPushMessageSender.MovingEndpointType endpoint =
             MovingPushMessageSender.MovingEndpointType.UNWANTED;
@@ -71,11 +70,11 @@ public final class ClientInfo {
 
     /** The engine's side of the connection; null until it is known. */
     @Nullable
-    Session session() {
+    RedisSession session() {
         return session;
     }
 
-    void session(Session value) {
+    void session(RedisSession value) {
         session = value;
     }
 
@@ -95,8 +94,8 @@ public final class ClientInfo {
         return settings == null ? -1 : settings.redirectId();
     }
 
-    private String flags(SessionDetails details) {
-        Session known = session;
+    private String flags(RedisSession.Details details) {
+        RedisSession known = session;
         String flags = (details.isMonitor() ? "O" : "")
                 + (details.isSubscriber() ? "P" : "")
                 + (details.queuedCommands() >= 0 ? "x" : "")
@@ -107,9 +106,9 @@ public final class ClientInfo {
         return flags.isEmpty() ? "N" : flags;
     }
 
-    private SessionDetails details() {
-        Session known = session;
-        return known == null ? SessionDetails.NONE : known.details();
+    private RedisSession.Details details() {
+        RedisSession known = session;
+        return known == null ? RedisSession.Details.NONE : known.details();
     }
 
     /** Records a flush of replies, and the size of the buffer that held them. */
@@ -123,7 +122,7 @@ public final class ClientInfo {
     }
 
     /** Returns the fields about memory. Huck keeps no spare input buffer and no list of replies, so those are 0. */
-    private String memoryFields(SessionDetails details) {
+    private String memoryFields(RedisSession.Details details) {
         long unsent = socket.outbox().unsent();
         long total =
                 partialCommandBytes + details.commandBytes() + details.transactionBytes() + replyBufferBytes + unsent;
@@ -182,8 +181,8 @@ public final class ClientInfo {
     /** Returns the client's line for {@code CLIENT LIST}, in Redis's format. Java hides the file descriptor. */
     String line() {
         long now = System.nanoTime();
-        Session known = session;
-        SessionDetails details = details();
+        RedisSession known = session;
+        RedisSession.Details details = details();
         return "id=" + id + " addr=" + socket.remote() + " laddr=" + local + " fd=-1"
                 + " name=" + name + " age=" + ageSeconds()
                 + " idle=" + TimeUnit.NANOSECONDS.toSeconds(now - socket.activeNanos())

@@ -1,7 +1,7 @@
 package dev.huck.transport.redcon.client;
 
+import dev.huck.common.SharedBudget;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.internal.SharedBudget;
 import dev.huck.transport.redcon.io.ClientOutputMemoryBudget;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

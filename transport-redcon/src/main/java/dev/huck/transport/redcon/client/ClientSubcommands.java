@@ -1,16 +1,16 @@
 package dev.huck.transport.redcon.client;
 
+import dev.huck.raft.api.redis.RedisSession;
 import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
-import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.spi.ReplySink;
-import dev.huck.raft.api.spi.Session;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BiConsumer;
@@ -141,7 +141,7 @@ final class ClientSubcommands {
             throw new CommandException("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
         }
         RespConnection client = clients.find(command.integer(1));
-        Session waiting = client == null ? null : client.info().session();
+        RedisSession waiting = client == null ? null : client.info().session();
         if (waiting == null) {
             dispatcher.reply(sink -> sink.integer(0));
         } else {

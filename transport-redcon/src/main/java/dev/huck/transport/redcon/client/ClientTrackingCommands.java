@@ -1,10 +1,9 @@
 package dev.huck.transport.redcon.client;
 
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.spi.ReplySink;
-import dev.huck.raft.api.spi.Session;
-import dev.huck.raft.api.spi.TrackingOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -18,12 +17,12 @@ final class ClientTrackingCommands {
     private static final Command PING = Command.of("ping");
 
     private final RespConnection connection;
-    private final Session session;
+    private final RedisSession session;
 
     /** Whether {@code CLIENT CACHING} applies to the next command or the open transaction. */
     private boolean isCachingGiven;
 
-    ClientTrackingCommands(RespConnection connection, Session session) {
+    ClientTrackingCommands(RespConnection connection, RedisSession session) {
         this.connection = connection;
         this.session = session;
     }
@@ -39,9 +38,9 @@ final class ClientTrackingCommands {
 
     void tracking(Command command, ClientRegistry clients) {
         ClientTrackingSettings next = ClientTrackingSettings.parse(command, settings(), clients);
-        TrackingOptions options = next == null
+        RedisSession.TrackingOptions options = next == null
                 ? null
-                : new TrackingOptions(
+                : new RedisSession.TrackingOptions(
                         next.prefixBytes(), next.noLoop(), new InvalidationMessageWriter(connection, next));
         if (session.track(options)) {
             connection.info().tracking(next);

@@ -1,14 +1,13 @@
 package dev.huck.transport.redcon.client;
 
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.spi.ReplySink;
-import dev.huck.raft.api.spi.Session;
-import dev.huck.raft.api.spi.TrackingOptions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Sends a caching client's invalidation messages to its own connection, or to the connection that it redirects to. */
 record InvalidationMessageWriter(RespConnection own, ClientTrackingSettings settings)
-        implements TrackingOptions.InvalidationWriter {
+        implements RedisSession.TrackingOptions.InvalidationWriter {
     private static final String RESP2_CHANNEL = "__redis__:invalidate";
 
     @Override
@@ -29,7 +28,7 @@ record InvalidationMessageWriter(RespConnection own, ClientTrackingSettings sett
 
     /** Queues the writing among the target's replies, as the engine's thread may not write to an idle connection. */
     private static void writeRedirected(RespConnection target) {
-        Session session = target.info().session();
+        RedisSession session = target.info().session();
         if (session != null && !target.stopped() && target.socket().isOpen()) {
             session.reply(sink -> {
                 for (List<byte[]> keys : target.redirectedInvalidations().drain()) {

@@ -1,7 +1,7 @@
 package dev.huck.transport.redcon.client;
 
+import dev.huck.common.HostPort;
 import dev.huck.raft.api.Redirect;
-import dev.huck.raft.api.internal.HostPort;
 import dev.huck.transport.redcon.resp.ReplyBuffer;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.huck.transport.redcon.client;
 
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.api.spi.PeerQuerySession;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +30,7 @@ record RemoteClientKill(String address, Command kill, BiConsumer<List<String>, R
         return address;
     }
 
-    CompletionStage<Consumer<Reply>> run(PeerQuerySession.Peers peers) {
+    CompletionStage<Consumer<Reply>> run(RedisSession.Peers peers) {
         return peers.ask(Command.of("client", "list")).thenCompose(lists -> {
             List<String> ids = lists.stream()
                     .flatMap(String::lines)

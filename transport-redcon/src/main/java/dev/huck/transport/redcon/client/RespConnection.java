@@ -1,7 +1,7 @@
 package dev.huck.transport.redcon.client;
 
+import dev.huck.common.SharedBudget;
 import dev.huck.raft.api.Client;
-import dev.huck.raft.api.internal.SharedBudget;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
 import dev.huck.raft.api.spi.ClientConnection;

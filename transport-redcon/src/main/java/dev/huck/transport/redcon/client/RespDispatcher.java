@@ -1,11 +1,10 @@
 package dev.huck.transport.redcon.client;
 
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.api.spi.PeerQuerySession;
 import dev.huck.raft.api.spi.ReplySink;
-import dev.huck.raft.api.spi.Session;
 import dev.huck.transport.redcon.resp.ReplyBuffer;
 import java.util.Collections;
 import java.util.List;
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RespDispatcher {
     private final RespConnection connection;
-    private final Session session;
+    private final RedisSession session;
     private final RespConnectionCommands commands;
     private final boolean isOverLimit;
     private final ClientTrackingCommands tracking;
@@ -39,7 +38,7 @@ public final class RespDispatcher {
      *     {@code while_full}
      */
     public RespDispatcher(
-            RespConnection connection, Session session, RespConnectionCommands commands, boolean isOverLimit) {
+            RespConnection connection, RedisSession session, RespConnectionCommands commands, boolean isOverLimit) {
         this.connection = connection;
         this.session = session;
         connection.whenErrorIsSent(session::sentError);
@@ -148,7 +147,7 @@ public final class RespDispatcher {
         }
     }
 
-    /** Reports a command that the transport has handled; see {@link Session#handled}. */
+    /** Reports a command that the transport has handled; see {@link RedisSession#handled}. */
     void handled(Command command, long nanos, @Nullable String error) {
         session.handled(command, nanos, error);
     }
@@ -180,12 +179,8 @@ public final class RespDispatcher {
 
     /** Like {@link #replyAfterAskingPeers}, for a command that may concern only the client with a given address. */
     void replyAfterAskingPeerOf(String address, Command kill, BiConsumer<List<String>, Reply> respond) {
-        if (session instanceof PeerQuerySession queries) {
             hasUnflushedCommands = true;
-            queries.replyAfterQuery(kill, new RemoteClientKill(address, kill, respond)::run);
-        } else {
-            replyAfterAskingPeers(kill, respond);
-        }
+            session.replyAfterQuery(kill, new RemoteClientKill(address, kill, respond)::run);
     }
 
     /**
@@ -194,13 +189,13 @@ public final class RespDispatcher {
      * @param unpause ends this node's pause
      */
     void replyAfterPausingPeers(Command pause, Runnable unpause) {
-        if (!(session instanceof PeerQuerySession queries) || queries.peerCount() == 0) {
+        if (session.peerCount() == 0) {
             reply(ReplySink::ok);
             return;
         }
         hasUnflushedCommands = true;
-        queries.replyAfterQuery(pause, peers -> peers.ask(pause).thenCompose(answers -> {
-            if (Collections.frequency(answers, ClientPause.CONFIRMED) >= queries.peerCount()) {
+        session.replyAfterQuery(pause, peers -> peers.ask(pause).thenCompose(answers -> {
+            if (Collections.frequency(answers, ClientPause.CONFIRMED) >= session.peerCount()) {
                 return CompletableFuture.<Consumer<Reply>>completedStage(Reply::ok);
             }
             unpause.run();
@@ -212,7 +207,7 @@ public final class RespDispatcher {
     }
 
     /** Unblocks another client, and answers the current command with the result. */
-    void unblock(Session other, boolean withError) {
+    void unblock(RedisSession other, boolean withError) {
         hasUnflushedCommands = true;
         session.unblock(other, withError);
     }

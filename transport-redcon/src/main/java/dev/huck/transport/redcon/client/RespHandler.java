@@ -1,8 +1,8 @@
 package dev.huck.transport.redcon.client;
 
+import dev.huck.common.SharedBudget;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.internal.SharedBudget;
 import dev.huck.transport.redcon.io.ChannelTimers;
 import dev.huck.transport.redcon.io.IoThreads;
 import dev.huck.transport.redcon.io.LargeMessageExecutor;

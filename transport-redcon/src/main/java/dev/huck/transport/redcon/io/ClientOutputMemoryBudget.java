@@ -1,6 +1,6 @@
 package dev.huck.transport.redcon.io;
 
-import dev.huck.raft.api.internal.SharedBudget;
+import dev.huck.common.SharedBudget;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package dev.huck.transport.redcon.io;
 
-import dev.huck.raft.api.internal.DeferringThread;
+import dev.huck.common.DeferringThread;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.FastThreadLocalThread;

@@ -1,6 +1,6 @@
 package dev.huck.transport.redcon.peer;
 
-import dev.huck.raft.api.internal.HostPort;
+import dev.huck.common.HostPort;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

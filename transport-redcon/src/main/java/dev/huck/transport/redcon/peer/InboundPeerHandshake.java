@@ -1,8 +1,8 @@
 package dev.huck.transport.redcon.peer;
 
-import dev.huck.raft.api.internal.PeerCredential;
-import dev.huck.raft.api.internal.PeerCredential.InboundLink;
-import dev.huck.raft.api.internal.PeerCredential.Refusal;
+import dev.huck.common.PeerCredential;
+import dev.huck.common.PeerCredential.InboundLink;
+import dev.huck.common.PeerCredential.Refusal;
 import dev.huck.transport.redcon.io.ClientSocket;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;

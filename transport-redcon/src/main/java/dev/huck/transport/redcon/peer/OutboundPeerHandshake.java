@@ -1,7 +1,7 @@
 package dev.huck.transport.redcon.peer;
 
-import dev.huck.raft.api.internal.PeerCredential;
-import dev.huck.raft.api.internal.PeerCredential.Refusal;
+import dev.huck.common.PeerCredential;
+import dev.huck.common.PeerCredential.Refusal;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;

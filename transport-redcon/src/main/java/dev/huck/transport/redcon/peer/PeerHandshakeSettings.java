@@ -1,7 +1,7 @@
 package dev.huck.transport.redcon.peer;
 
-import dev.huck.raft.api.internal.PeerCredential;
-import dev.huck.raft.api.internal.PeerPasswords;
+import dev.huck.common.PeerCredential;
+import dev.huck.common.PeerPasswords;
 import dev.huck.transport.redcon.io.ClientSocket;
 import dev.huck.transport.redcon.io.SocketErrors;
 import dev.huck.transport.redcon.tls.TlsManager;

@@ -1,6 +1,6 @@
 package dev.huck.transport.redcon.peer;
 
-import dev.huck.raft.api.internal.HostPort;
+import dev.huck.common.HostPort;
 import dev.huck.raft.api.spi.Lane;
 import dev.huck.transport.redcon.io.SharedSocketChannel;
 import io.netty.bootstrap.Bootstrap;

@@ -1,10 +1,10 @@
 package dev.huck.transport.redcon.peer;
 
+import dev.huck.common.Exposure;
+import dev.huck.common.PeerCredential;
+import dev.huck.common.PeerSecretKeys;
+import dev.huck.common.Texts;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.internal.Exposure;
-import dev.huck.raft.api.internal.PeerCredential;
-import dev.huck.raft.api.internal.PeerSecretKeys;
-import dev.huck.raft.api.internal.Texts;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;

@@ -2,7 +2,6 @@ package dev.huck.transport.redcon.resp;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
-import dev.huck.raft.api.Integers;
 import dev.huck.transport.redcon.io.LargeMessageExecutor;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
@@ -310,7 +309,7 @@ public final class RespRequestDecoder {
     /** Parses the number between the type and the end of the current line. */
     private long number(int line, String refusal) throws RespProtocolException {
         try {
-            return Integers.parse(buffer, position + 1, line);
+            return Command.parseInteger(buffer, position + 1, line);
         } catch (CommandException e) {
             throw new RespProtocolException(refusal);
         }

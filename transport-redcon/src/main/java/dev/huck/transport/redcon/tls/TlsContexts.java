@@ -1,7 +1,7 @@
 package dev.huck.transport.redcon.tls;
 
-import dev.huck.raft.api.internal.SslContexts;
-import dev.huck.raft.api.internal.TlsFiles;
+import dev.huck.common.SslContexts;
+import dev.huck.common.TlsFiles;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;

@@ -1,8 +1,8 @@
 package dev.huck.transport.redcon.tls;
 
+import dev.huck.common.Exposure;
+import dev.huck.common.TlsFiles;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.internal.Exposure;
-import dev.huck.raft.api.internal.TlsFiles;
 import dev.huck.transport.redcon.io.ClientSocket;
 import dev.huck.transport.redcon.io.LogMessageRateLimiter;
 import io.netty.channel.Channel;

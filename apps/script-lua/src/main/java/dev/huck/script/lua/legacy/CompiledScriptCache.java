@@ -1,7 +1,7 @@
 package dev.huck.script.lua.legacy;
 
 import dev.huck.raft.api.CommandException;
-import dev.huck.raft.api.spi.ScriptEngine.Script;
+import dev.huck.raft.api.redis.ScriptEngine.Script;
 import dev.huck.script.lua.binding.LuaStack;
 import java.nio.ByteBuffer;
 import java.util.Iterator;

@@ -1,12 +1,12 @@
 package dev.huck.script.lua.legacy;
 
-import java.util.function.Function;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.api.spi.ScriptEngine;
+import dev.huck.raft.api.redis.ScriptEngine;
 import dev.huck.script.lua.binding.NativeLuaLoader;
 import java.io.IOException;
 import java.lang.ref.Cleaner;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Revision 1 of the Lua engine. Its interpreter is closed at the latest when the engine is garbage collected, because

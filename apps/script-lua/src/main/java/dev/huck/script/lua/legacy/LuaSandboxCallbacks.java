@@ -2,7 +2,7 @@ package dev.huck.script.lua.legacy;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
-import dev.huck.raft.api.spi.ScriptEngine.Run;
+import dev.huck.raft.api.redis.ScriptEngine.Run;
 import dev.huck.script.lua.binding.Lrand48Random;
 import dev.huck.script.lua.binding.LuaBitFunctions;
 import dev.huck.script.lua.binding.LuaCallback;

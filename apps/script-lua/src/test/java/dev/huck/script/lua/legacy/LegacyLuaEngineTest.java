@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.CommandException;
-import dev.huck.raft.api.spi.ScriptEngine;
-import dev.huck.raft.api.spi.ScriptEngine.Script;
+import dev.huck.raft.api.redis.ScriptEngine;
+import dev.huck.raft.api.redis.ScriptEngine.Script;
 import dev.huck.script.lua.LuaEngineProvider;
 import dev.huck.script.lua.TextRecordingReply;
 import dev.huck.script.lua.binding.NativeLuaLoader;

@@ -1,7 +1,7 @@
 package dev.huck.example.clone.command.dump;
 
+import dev.huck.raft.api.redis.RedisHooks;
 import dev.huck.raft.api.Node;
-import dev.huck.raft.api.ReplicationInfo;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -34,12 +34,12 @@ final class ConnectedFollowers {
             start = offset == 0 ? null : new RdbDownloadStream.Acknowledgement(offset, System.nanoTime());
         }
 
-        private ReplicationInfo.Follower describe() {
+        private RedisHooks.ReplicationInfo.Follower describe() {
             RdbDownloadStream.Acknowledgement last = download.acknowledgement();
             last = last == null ? start : last;
             return last == null
-                    ? new ReplicationInfo.Follower(handshake.host(), handshake.port(), 0, Duration.ZERO)
-                    : new ReplicationInfo.Follower(
+                    ? new RedisHooks.ReplicationInfo.Follower(handshake.host(), handshake.port(), 0, Duration.ZERO)
+                    : new RedisHooks.ReplicationInfo.Follower(
                             handshake.host(),
                             handshake.port(),
                             last.offset(),
@@ -61,13 +61,12 @@ final class ConnectedFollowers {
     }
 
     /** Returns null without a stream. */
-    @Nullable
-    ReplicationInfo info(ReplicationStream stream) {
+    RedisHooks.@Nullable ReplicationInfo info(ReplicationStream stream) {
         ReplicationBacklog backlog = stream.backlog();
         String id = stream.id();
         return backlog == null || id.isEmpty()
                 ? null
-                : new ReplicationInfo(
+                : new RedisHooks.ReplicationInfo(
                         id,
                         backlog.end(),
                         servers.stream().map(Entry::describe).toList(),

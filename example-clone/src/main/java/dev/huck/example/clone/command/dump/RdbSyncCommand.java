@@ -1,5 +1,7 @@
 package dev.huck.example.clone.command.dump;
 
+import dev.huck.raft.api.redis.RedisApplier;
+import dev.huck.raft.api.redis.RedisHooks;
 import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
@@ -13,7 +15,6 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Node;
-import dev.huck.raft.api.ReplicationInfo;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
@@ -43,14 +44,14 @@ public final class RdbSyncCommand {
         table.takeover(
                 "sync",
                 arity(0),
-                RdbSyncCommand::start,
+                RedisApplier.takingOver(RdbSyncCommand::start),
                 spec -> CommandSpec.of("sync", arity(0), "admin", "noscript", "no_multi", "no_async_loading")
                         .help(
                                 "Sends a dump of all data, for redis-cli --rdb. Changes follow it only after a replica's REPLCONF."));
         table.local("replconf", atLeast(0), RdbSyncCommand::replconf, spec -> spec.flags(
                         "admin", "noscript", "allow_busy", "loading", "stale")
                 .help("Takes what a replica or redis-cli --rdb says before its request.", "[option value ...]"));
-        table.takeover("psync", atLeast(2), RdbSyncCommand::start, spec -> CommandSpec.of(
+        table.takeover("psync", atLeast(2), RedisApplier.takingOver(RdbSyncCommand::start), spec -> CommandSpec.of(
                         "psync", atLeast(2), "admin", "noscript", "no_multi", "no_async_loading")
                 .help(
                         "Sends all committed changes after an offset, or else a dump and the changes after it.",
@@ -72,7 +73,7 @@ public final class RdbSyncCommand {
     }
 
     /** Returns null unless the group is followed. Thread-safe. */
-    public @Nullable ReplicationInfo replicationInfo() {
+    public RedisHooks.@Nullable ReplicationInfo replicationInfo() {
         return followers.info(stream);
     }
 

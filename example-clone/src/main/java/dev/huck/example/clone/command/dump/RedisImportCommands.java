@@ -1,5 +1,6 @@
 package dev.huck.example.clone.command.dump;
 
+import dev.huck.raft.api.redis.RedisApplier;
 import static dev.huck.raft.api.Arity.arity;
 
 import dev.huck.example.clone.command.script.ScriptCommands;
@@ -158,7 +159,7 @@ public final class RedisImportCommands {
         }
         // Only this read reports the command version, because the replies of log entries must stay as they were.
         int version = applier.caller().version();
-        applier.readHere(
+        RedisApplier.of(applier).readHere(
                 (context, same, reply) -> {
                     Map<String, String> ofCopy =
                             version != 0 && version < CommandVersionGate.REDIS_8_VERSION ? Map.of() : copyFields();

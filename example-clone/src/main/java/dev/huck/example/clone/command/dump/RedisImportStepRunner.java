@@ -1,5 +1,9 @@
 package dev.huck.example.clone.command.dump;
 
+import dev.huck.raft.api.redis.RedisWriteContext;
+import dev.huck.common.StandaloneWriteContext;
+import dev.huck.common.HashSlot;
+import dev.huck.common.Texts;
 import dev.huck.example.clone.command.stream.StreamPieceCommand;
 import dev.huck.example.clone.command.support.DiscardingReply;
 import dev.huck.example.clone.command.support.ReadOnlyMode;
@@ -13,8 +17,6 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
-import dev.huck.raft.api.internal.HashSlot;
-import dev.huck.raft.api.internal.Texts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -177,8 +179,15 @@ final class RedisImportStepRunner {
      *
      * @param isHidden whether the write goes into hidden databases, of which no blocked client or subscriber may hear
      */
-    record NonExpiringContext(WriteContext write, boolean isHidden)
-            implements WriteContext, ReadOnlyMode.ImportContext {
+    static final class NonExpiringContext extends StandaloneWriteContext implements ReadOnlyMode.ImportContext {
+        private final WriteContext write;
+        private final boolean isHidden;
+
+        NonExpiringContext(WriteContext write, boolean isHidden) {
+            this.write = write;
+            this.isHidden = isHidden;
+        }
+
         NonExpiringContext(WriteContext write) {
             this(write, false);
         }
@@ -249,7 +258,7 @@ final class RedisImportStepRunner {
             if (isHidden) {
                 reply.integer(0);
             } else {
-                write.publishToShard(channel, message, reply);
+                RedisWriteContext.of(write).publishToShard(channel, message, reply);
             }
         }
     }

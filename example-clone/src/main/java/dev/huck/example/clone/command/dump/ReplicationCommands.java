@@ -1,5 +1,6 @@
 package dev.huck.example.clone.command.dump;
 
+import dev.huck.raft.api.redis.RedisApplier;
 import static dev.huck.raft.api.Arity.arity;
 
 import dev.huck.example.clone.command.support.Fence;
@@ -174,7 +175,7 @@ public final class ReplicationCommands {
         CommandVersionGate.checkReplicationBeforeProposal(applier.caller());
         boolean isStatus = command.count() == 1 && command.is(0, "status");
         if (isStatus) {
-            applier.readHere(this::status, command);
+            RedisApplier.of(applier).readHere(this::status, command);
         }
         return isStatus;
     }

@@ -4,7 +4,7 @@ import dev.huck.example.clone.command.support.LongDouble;
 import dev.huck.example.clone.command.zset.SortedSetValue;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
-import dev.huck.raft.api.KeySpec;
+import dev.huck.raft.api.command.KeySpec;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.IntStream;
@@ -125,7 +125,7 @@ final class GeoSearchOptions {
         destination = at + 1;
         // The ACL check covered only the key after the first occurrence of this keyword, so any other destination is
         // refused.
-        requireSyntax(Arrays.equals(storeKeySpec(command.name(), option).places(command), new int[] {destination}));
+        requireSyntax(Arrays.equals(command.keyPlaces(storeKeySpec(command.name(), option)), new int[] {destination}));
         return 1;
     }
 

@@ -13,11 +13,10 @@ import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.Integers;
-import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.command.KeySpec;
 import java.nio.charset.StandardCharsets;
 
 /** Commands for hashes: maps of fields to values. */
@@ -144,7 +143,7 @@ public final class HashCommands {
         byte[] digits = database.hash(context, command.bytes(0)).get(command.bytes(1));
         long value;
         try {
-            value = digits == null ? 0 : Integers.parse(digits, 0, digits.length);
+            value = digits == null ? 0 : Command.parseInteger(digits, 0, digits.length);
         } catch (CommandException e) {
             throw new CommandException("ERR hash value is not an integer");
         }

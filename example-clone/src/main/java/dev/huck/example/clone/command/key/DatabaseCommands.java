@@ -13,9 +13,9 @@ import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.command.KeySpec;
 
 /**
  * {@code MOVE} and {@code SWAPDB}, which involve two databases, and the internal command that changes the replicated

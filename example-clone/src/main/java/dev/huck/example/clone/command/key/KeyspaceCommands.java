@@ -1,5 +1,6 @@
 package dev.huck.example.clone.command.key;
 
+import dev.huck.raft.api.redis.RedisReadContext;
 import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
@@ -12,10 +13,10 @@ import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.command.KeySpec;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -99,7 +100,7 @@ public final class KeyspaceCommands {
         long found = 0;
         for (int i = 0; i < command.count(); i++) {
             boolean exists = database.exists(context, command.bytes(i));
-            context.countLookup(exists);
+            RedisReadContext.of(context).countLookup(exists);
             found += exists ? 1 : 0;
         }
         reply.integer(found);

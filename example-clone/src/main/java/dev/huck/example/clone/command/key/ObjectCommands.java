@@ -15,10 +15,9 @@ import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.Integers;
-import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.command.KeySpec;
 
 /**
  * The {@code OBJECT} subcommands, which inspection tools send for each key. {@code OBJECT ENCODING} reports the
@@ -123,7 +122,7 @@ public final class ObjectCommands {
 
     private static boolean isInteger(byte[] string) {
         try {
-            Integers.parse(string, 0, string.length);
+            Command.parseInteger(string, 0, string.length);
             return true;
         } catch (CommandException e) {
             return false;

@@ -1,9 +1,9 @@
 package dev.huck.example.clone.command.key;
 
+import dev.huck.common.HashSlot;
 import dev.huck.example.clone.store.CollectionFieldMap;
 import dev.huck.example.clone.store.Database;
 import dev.huck.raft.api.ReadContext;
-import dev.huck.raft.api.internal.HashSlot;
 import java.util.function.Predicate;
 
 /** The sorted keys of a database, or the fields of a collection, that a scan iterates over. */

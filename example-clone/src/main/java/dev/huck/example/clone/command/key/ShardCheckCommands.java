@@ -1,5 +1,6 @@
 package dev.huck.example.clone.command.key;
 
+import dev.huck.raft.api.redis.RedisCaller;
 import static dev.huck.raft.api.Arity.arity;
 
 import dev.huck.example.clone.command.support.ShardRules;
@@ -115,9 +116,9 @@ public final class ShardCheckCommands {
             firstWatchedKey.apply(caller).ifPresent(keys::add);
         }
         String example = keys.add(spec, command).example();
-        if (caller.database() != 0) {
-            onDatabaseUsed(caller, caller.database(), command.name());
-        } else if (caller.attachment() instanceof Caller.Transaction transaction
+        if (RedisCaller.of(caller).database() != 0) {
+            onDatabaseUsed(caller, RedisCaller.of(caller).database(), command.name());
+        } else if (RedisCaller.of(caller).attachment() instanceof RedisCaller.Transaction transaction
                 && transaction.queuedCommands() >= 0
                 && isShared.test(command)) {
             String subcommand = spec.name().replace('|', ' ').toUpperCase(Locale.ROOT);

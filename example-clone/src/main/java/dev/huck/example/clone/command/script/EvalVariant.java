@@ -4,7 +4,7 @@ import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
-import dev.huck.raft.api.KeySpec;
+import dev.huck.raft.api.command.KeySpec;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Set;

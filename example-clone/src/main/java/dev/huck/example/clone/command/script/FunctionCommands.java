@@ -3,6 +3,7 @@ package dev.huck.example.clone.command.script;
 import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
+import dev.huck.common.Glob;
 import dev.huck.example.clone.store.CommandHeapGuard;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.raft.api.Command;
@@ -13,8 +14,7 @@ import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.WriteContext;
-import dev.huck.raft.api.internal.Glob;
-import dev.huck.raft.api.spi.ScriptEngine.Function;
+import dev.huck.raft.api.redis.ScriptEngine.Function;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

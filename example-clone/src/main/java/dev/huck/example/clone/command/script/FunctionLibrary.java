@@ -1,8 +1,8 @@
 package dev.huck.example.clone.command.script;
 
 import dev.huck.raft.api.CommandException;
-import dev.huck.raft.api.spi.ScriptEngine.Function;
-import dev.huck.raft.api.spi.ScriptEngine.Script;
+import dev.huck.raft.api.redis.ScriptEngine.Function;
+import dev.huck.raft.api.redis.ScriptEngine.Script;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.huck.example.clone.command.script;
 
 import dev.huck.raft.api.CommandException;
-import dev.huck.raft.api.spi.ScriptEngine.Function;
+import dev.huck.raft.api.redis.ScriptEngine.Function;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;

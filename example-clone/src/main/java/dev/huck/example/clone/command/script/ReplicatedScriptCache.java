@@ -1,7 +1,7 @@
 package dev.huck.example.clone.command.script;
 
 import dev.huck.example.clone.store.StoredValue;
-import dev.huck.raft.api.spi.ScriptEngine.Script;
+import dev.huck.raft.api.redis.ScriptEngine.Script;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.EOFException;

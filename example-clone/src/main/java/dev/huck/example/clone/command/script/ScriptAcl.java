@@ -8,10 +8,9 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.KeySpec;
-import dev.huck.raft.api.Permission;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.command.KeySpec;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -95,8 +94,8 @@ public final class ScriptAcl {
         if (name == null) {
             return;
         }
-        Permission permission = context.permission(name, command, true);
-        if (permission != Permission.GRANTED && !CommandVersionGate.isBeforeRedis74(context)) {
+        WriteContext.Permission permission = context.permission(name, command, true);
+        if (permission != WriteContext.Permission.GRANTED && !CommandVersionGate.isBeforeRedis74(context)) {
             throw new CommandException("ERR ACL failure in script: " + denial(permission, command));
         }
         String missing =
@@ -111,9 +110,9 @@ public final class ScriptAcl {
         }
     }
 
-    private String denial(Permission permission, Command command) {
-        if (permission == Permission.KEY_DENIED || permission == Permission.CHANNEL_DENIED) {
-            return "No permissions to access a " + (permission == Permission.KEY_DENIED ? "key" : "channel");
+    private String denial(WriteContext.Permission permission, Command command) {
+        if (permission == WriteContext.Permission.KEY_DENIED || permission == WriteContext.Permission.CHANNEL_DENIED) {
+            return "No permissions to access a " + (permission == WriteContext.Permission.KEY_DENIED ? "key" : "channel");
         }
         CommandSpec spec = commands.spec(command);
         return "User " + String.valueOf(name).split(" ", 2)[0] + " has no permissions to run the '"
@@ -122,10 +121,10 @@ public final class ScriptAcl {
 
     /** Implements {@code redis.acl_check_cmd}: whether the script's user may run the command. */
     boolean isPermitted(WriteContext context, Command command) {
-        Permission permission = context.permission(name, command, false);
-        if (permission == Permission.UNKNOWN_COMMAND || CommandVersionGate.isUnknownToAcl(context, command)) {
+        WriteContext.Permission permission = context.permission(name, command, false);
+        if (permission == WriteContext.Permission.UNKNOWN_COMMAND || CommandVersionGate.isUnknownToAcl(context, command)) {
             throw new CommandException("ERR Invalid command passed to redis.acl_check_cmd()");
         }
-        return permission == Permission.GRANTED;
+        return permission == WriteContext.Permission.GRANTED;
     }
 }

@@ -1,7 +1,7 @@
 package dev.huck.example.clone.command.script;
 
-import dev.huck.raft.api.spi.ScriptEngine;
-import dev.huck.raft.api.spi.ScriptEngineProvider;
+import dev.huck.raft.api.redis.ScriptEngine;
+import dev.huck.raft.api.redis.ScriptEngineProvider;
 import java.io.IOException;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;

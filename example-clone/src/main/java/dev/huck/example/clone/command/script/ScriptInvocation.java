@@ -1,5 +1,6 @@
 package dev.huck.example.clone.command.script;
 
+import dev.huck.raft.api.redis.RedisWriteContext;
 import dev.huck.example.clone.command.stream.StreamReadOptions;
 import dev.huck.example.clone.command.support.ShardRules;
 import dev.huck.example.clone.command.support.ShardRules.ScriptScope;
@@ -18,7 +19,7 @@ import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.internal.ReservedErrors;
-import dev.huck.raft.api.spi.ScriptEngine;
+import dev.huck.raft.api.redis.ScriptEngine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -161,12 +162,12 @@ final class ScriptInvocation implements ScriptEngine.Run {
             if (e instanceof LimitException) {
                 onLimit(String.valueOf(e.getMessage()));
             }
-            context.ranInScript(command, selected, e.getMessage());
+            RedisWriteContext.of(context).ranInScript(command, selected, e.getMessage());
             throw e;
         } finally {
             memoryGuard.setMayExceedLimit(false);
         }
-        context.ranInScript(command, selected, null);
+        RedisWriteContext.of(context).ranInScript(command, selected, null);
     }
 
     private void checkAndRun(Command command, Reply reply) throws IOException {

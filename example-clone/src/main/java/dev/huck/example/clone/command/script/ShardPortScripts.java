@@ -1,5 +1,6 @@
 package dev.huck.example.clone.command.script;
 
+import dev.huck.raft.api.redis.RedisCaller;
 import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.store.CommandVersionGate;
@@ -52,7 +53,7 @@ final class ShardPortScripts {
 
     /** Returns the command to log for a client's script, which is that script unless the client is at the shard's port. */
     static Command wrap(Caller caller, Command script) {
-        if (!caller.isAtShardPort() || caller.version() < CommandVersionGate.REDIS_8_VERSION) {
+        if (!RedisCaller.of(caller).isAtShardPort() || caller.version() < CommandVersionGate.REDIS_8_VERSION) {
             return script;
         }
         Object[] words = new Object[script.count() + 1];

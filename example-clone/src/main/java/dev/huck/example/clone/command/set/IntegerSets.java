@@ -1,9 +1,9 @@
 package dev.huck.example.clone.command.set;
 
+import dev.huck.raft.api.Command;
 import dev.huck.example.clone.store.CollectionFieldMap;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.raft.api.CommandException;
-import dev.huck.raft.api.Integers;
 import dev.huck.raft.api.ReadContext;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -43,13 +43,13 @@ public final class IntegerSets {
 
     private static List<byte[]> sorted(Collection<byte[]> integers) {
         return integers.stream()
-                .sorted(Comparator.comparingLong(member -> Integers.parse(member, 0, member.length)))
+                .sorted(Comparator.comparingLong(member -> Command.parseInteger(member, 0, member.length)))
                 .toList();
     }
 
     private static boolean isInteger(byte[] member) {
         try {
-            Integers.parse(member, 0, member.length);
+            Command.parseInteger(member, 0, member.length);
             return true;
         } catch (CommandException e) {
             return false;

@@ -8,9 +8,9 @@ import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.ExpiryIndex;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.command.KeySpec;
 import java.util.ArrayList;
 import java.util.List;
 

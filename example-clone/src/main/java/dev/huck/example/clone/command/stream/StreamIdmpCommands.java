@@ -11,9 +11,9 @@ import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.command.KeySpec;
 
 /** {@code XCFGSET} and {@code XIDMPRECORD}, which change the {@link IdempotentIds} of a stream. Neither counts as a change of the key. */
 final class StreamIdmpCommands {

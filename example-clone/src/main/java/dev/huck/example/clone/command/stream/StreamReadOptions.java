@@ -4,8 +4,8 @@ import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Redis74Syntax;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
-import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.ReadContext;
+import dev.huck.raft.api.command.KeySpec;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +48,7 @@ public final class StreamReadOptions {
         if (forGroup && group < 0) {
             throw new CommandException("ERR Missing GROUP option for XREADGROUP");
         }
-        int[] checked = (forGroup ? GROUP_KEYS : KEYS).places(command);
+        int[] checked = command.keyPlaces(forGroup ? GROUP_KEYS : KEYS);
         // The ACL check covered only the keys after the first STREAMS keyword, so other keys are refused.
         if (checked.length == 0 || checked[0] != firstKey) {
             throw new CommandException("ERR put GROUP first if a group or a consumer is called STREAMS");

@@ -7,11 +7,10 @@ import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.Integers;
-import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.command.KeySpec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -93,7 +92,7 @@ public final class BitfieldCommands {
 
         private static long width(byte[] encoding) {
             try {
-                return Integers.parse(encoding, 1, encoding.length);
+                return Command.parseInteger(encoding, 1, encoding.length);
             } catch (CommandException e) {
                 return 0;
             }

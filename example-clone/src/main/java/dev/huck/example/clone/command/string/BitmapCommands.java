@@ -11,11 +11,10 @@ import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.Integers;
-import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.command.KeySpec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -68,7 +67,7 @@ public final class BitmapCommands {
         byte[] text = command.bytes(argument);
         boolean countsFields = width > 0 && text.length > 0 && text[0] == '#';
         try {
-            long number = Integers.parse(text, countsFields ? 1 : 0, text.length);
+            long number = Command.parseInteger(text, countsFields ? 1 : 0, text.length);
             long offset = countsFields ? Math.multiplyExact(number, (long) width) : number;
             if (offset >= 0 && offset >> 3 < StoredValue.MAX_LENGTH) {
                 return offset;

@@ -8,9 +8,9 @@ import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.command.KeySpec;
 
 /** {@code DELEX} of Redis and {@code DELIFEQ} of Valkey, which delete a string depending on its value. */
 public final class ConditionalDeleteCommands {

@@ -8,7 +8,6 @@ import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.Integers;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
 import java.nio.charset.StandardCharsets;
@@ -58,7 +57,7 @@ public final class CounterCommands {
         byte[] key = command.bytes(0);
         StoredValue old = database.find(context, key);
         byte[] digits = old == null ? new byte[] {'0'} : old.content(StoredValue.DataType.STRING);
-        long sum = sum(Integers.parse(digits, 0, digits.length), amount);
+        long sum = sum(Command.parseInteger(digits, 0, digits.length), amount);
         replace(context, key, old, Long.toString(sum));
         reply.integer(sum);
     }

@@ -10,7 +10,6 @@ import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.Integers;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
 import java.nio.charset.StandardCharsets;
@@ -71,7 +70,7 @@ final class IncrexCommand {
 
     private static LongDouble parse(byte[] digits, IncrexOptions options) {
         LongDouble number =
-                options.isFloat ? LongDouble.parse(digits) : LongDouble.of(Integers.parse(digits, 0, digits.length));
+                options.isFloat ? LongDouble.parse(digits) : LongDouble.of(Command.parseInteger(digits, 0, digits.length));
         if (number.isInfinite()) {
             throw new CommandException("ERR value cannot be Infinity");
         }

@@ -1,5 +1,6 @@
 package dev.huck.example.clone.command.string;
 
+import dev.huck.raft.api.redis.RedisReadContext;
 import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
@@ -12,10 +13,10 @@ import dev.huck.example.clone.store.StoredValue;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.command.KeySpec;
 import java.util.Set;
 
 /** {@code GET}, {@code SET} and the other commands that read or write whole strings. */
@@ -129,7 +130,7 @@ public final class StringCommands {
         byte[] key = command.bytes(0);
         StoredValue old = database.find(context, key);
         if (options.returnsOld()) {
-            context.countLookup(old != null);
+            RedisReadContext.of(context).countLookup(old != null);
         }
         byte[] replied = options.returnsOld() && old != null ? old.content(StoredValue.DataType.STRING) : null;
         boolean sets = options.allowsReplacing(context, old);
@@ -185,7 +186,7 @@ public final class StringCommands {
     private void getSet(WriteContext context, Command command, Reply reply) {
         byte[] key = command.bytes(0);
         byte[] old = database.string(context, key);
-        context.countLookup(old != null);
+        RedisReadContext.of(context).countLookup(old != null);
         database.set(context, key, command.bytes(1));
         ReplyHelpers.bulkOrNil(reply, old);
     }
@@ -193,7 +194,7 @@ public final class StringCommands {
     private void getDel(WriteContext context, Command command, Reply reply) {
         byte[] key = command.bytes(0);
         byte[] old = database.string(context, key);
-        context.countLookup(old != null);
+        RedisReadContext.of(context).countLookup(old != null);
         database.remove(context, key);
         ReplyHelpers.bulkOrNil(reply, old);
     }
@@ -201,7 +202,7 @@ public final class StringCommands {
     private void getEx(WriteContext context, Command command, Reply reply) {
         byte[] key = command.bytes(0);
         StoredValue value = database.find(context, key);
-        context.countLookup(value != null);
+        RedisReadContext.of(context).countLookup(value != null);
         if (value == null) {
             reply.nil();
             return;

@@ -1,6 +1,6 @@
 package dev.huck.example.clone.command.support;
 
-import dev.huck.raft.api.internal.Glob;
+import dev.huck.common.Glob;
 import java.util.Arrays;
 
 /**

@@ -1,12 +1,12 @@
 package dev.huck.example.clone.command.support;
 
+import dev.huck.common.HashSlot;
 import dev.huck.example.clone.store.Shard;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTips;
-import dev.huck.raft.api.KeySpec;
-import dev.huck.raft.api.internal.HashSlot;
+import dev.huck.raft.api.command.KeySpec;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -124,7 +124,7 @@ public final class ShardRules {
         check(command);
         boolean mayUseShard = declared.isEmpty() || scope == ScriptScope.SHARD;
         for (KeySpec keys : spec.keySpecs()) {
-            for (int place : keys.access().contains("not_key") ? new int[0] : keys.places(command)) {
+            for (int place : keys.access().contains("not_key") ? new int[0] : command.keyPlaces(keys)) {
                 int slot = HashSlot.of(command.bytes(place));
                 if (mayUseShard ? !shard.has(slot) : slot != HashSlot.of(declared.get(0))) {
                     throw new CommandException(

@@ -1,5 +1,6 @@
 package dev.huck.example.clone.command.support;
 
+import dev.huck.raft.api.redis.RedisWriteContext;
 import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
@@ -10,7 +11,6 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.api.WriteContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -49,12 +49,12 @@ public final class TransactionBuiltins {
                 .write(
                         "publish",
                         arity(2),
-                        (context, command, reply) -> context.publish(command.bytes(0), command.bytes(1), reply),
+                        (context, command, reply) -> RedisWriteContext.of(context).publish(command.bytes(0), command.bytes(1), reply),
                         spec -> spec.flags("pubsub"))
                 .write(
                         "spublish",
                         arity(2),
-                        (context, command, reply) -> context.publishToShard(command.bytes(0), command.bytes(1), reply),
+                        (context, command, reply) -> RedisWriteContext.of(context).publishToShard(command.bytes(0), command.bytes(1), reply),
                         spec -> spec.flags("pubsub"))
                 .read("info", atLeast(0), (context, command, reply) -> info(database, command, reply))
                 .container("pubsub", "Tells about subscriptions in the cluster.")
@@ -73,7 +73,7 @@ public final class TransactionBuiltins {
     }
 
     private static void pubSub(ReadContext context, Command command, Reply reply) {
-        ((WriteContext) context).answerPubSub(command, reply);
+        ((RedisWriteContext) context).answerPubSub(command, reply);
     }
 
     /**

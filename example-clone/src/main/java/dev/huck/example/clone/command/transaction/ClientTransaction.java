@@ -1,5 +1,6 @@
 package dev.huck.example.clone.command.transaction;
 
+import dev.huck.raft.api.redis.RedisCaller;
 import dev.huck.example.clone.command.script.ScriptCommands;
 import dev.huck.example.clone.command.support.NumericArguments;
 import dev.huck.example.clone.command.support.TransactionBuiltins;
@@ -20,7 +21,7 @@ import java.util.stream.IntStream;
  * The transaction state of one connection: its watched keys and the commands queued since {@code MULTI}. Only the
  * connection's thread uses this state.
  */
-public final class ClientTransaction implements Caller.Transaction {
+public final class ClientTransaction implements RedisCaller.Transaction {
     /** The limit on the total size of the queued commands, which stay in memory until they become one log entry. */
     private static final long MAX_BYTES = 64 << 20;
 
@@ -115,7 +116,7 @@ public final class ClientTransaction implements Caller.Transaction {
 
     private void hold(Caller caller, long more) {
         heldBytes += more;
-        if (!caller.holds(heldBytes)) {
+        if (!RedisCaller.of(caller).holds(heldBytes)) {
             abort(caller);
             throw new CommandException(
                     "BUSY what this node's clients watch, and have collected for EXEC, takes too much memory"
@@ -150,7 +151,7 @@ public final class ClientTransaction implements Caller.Transaction {
         watches.clear();
         watchedKeyCount = 0;
         heldBytes = 0;
-        caller.holds(0);
+        RedisCaller.of(caller).holds(0);
     }
 
     @Override
@@ -165,7 +166,7 @@ public final class ClientTransaction implements Caller.Transaction {
 
     /** Returns the first key that a client watches. */
     public static Optional<byte[]> firstWatchedKey(Caller caller) {
-        return caller.attachment() instanceof ClientTransaction transaction
+        return RedisCaller.of(caller).attachment() instanceof ClientTransaction transaction
                 ? transaction.watches.stream().findFirst().map(watch -> watch.keys.get(0))
                 : Optional.empty();
     }
@@ -182,7 +183,7 @@ public final class ClientTransaction implements Caller.Transaction {
      * @throws CommandException if the keys exceed the node's memory budget, in which case {@code EXEC} will fail
      */
     WatchedKeys watch(Caller caller, Command watch, long since) {
-        WatchedKeys keys = new WatchedKeys(caller.database(), since);
+        WatchedKeys keys = new WatchedKeys(RedisCaller.of(caller).database(), since);
         long more = 0;
         for (int i = 0; i < watch.count(); i++) {
             keys.keys.add(watch.bytes(i));
@@ -262,7 +263,7 @@ public final class ClientTransaction implements Caller.Transaction {
     private Command echoOfInfo(Caller caller, Command info) {
         List<String> sections =
                 IntStream.range(0, info.count()).mapToObj(info::string).toList();
-        Result result = caller.info(sections).toCompletableFuture().join();
+        Result result = RedisCaller.of(caller).info(sections).toCompletableFuture().join();
         if (result instanceof Result.Error error) {
             throw new CommandException("EXECABORT Transaction discarded because of: " + error.message());
         }

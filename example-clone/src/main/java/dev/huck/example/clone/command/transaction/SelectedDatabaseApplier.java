@@ -1,5 +1,6 @@
 package dev.huck.example.clone.command.transaction;
 
+import dev.huck.raft.api.redis.RedisApplier;
 import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.store.CommandVersionGate;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * that node wraps the command in an internal command that names the database. Commands for database 0 are not wrapped
  * and bypass this class.
  */
-public final class SelectedDatabaseApplier implements Applier {
+public final class SelectedDatabaseApplier implements RedisApplier {
     private static final String NAME = "in-database";
     /** The name of the wrapper for a command that needs no memory, which is accepted even when memory is full. */
     private static final String LEAN = "lean-in-database";
@@ -130,7 +131,7 @@ public final class SelectedDatabaseApplier implements Applier {
 
     @Override
     public void readHere(ReadHandler handler, Command command) {
-        outer.readHere(selectedForRead(handler), command);
+        RedisApplier.of(outer).readHere(selectedForRead(handler), command);
     }
 
     private WriteHandler selectedForWrite(WriteHandler handler, Command whole) {
@@ -175,7 +176,7 @@ public final class SelectedDatabaseApplier implements Applier {
 
     @Override
     public void takeOver(Function<ByteConnection, ByteHandler> opener) {
-        outer.takeOver(opener);
+        RedisApplier.of(outer).takeOver(opener);
     }
 
     @Override

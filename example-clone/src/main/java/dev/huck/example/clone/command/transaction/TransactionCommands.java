@@ -1,5 +1,8 @@
 package dev.huck.example.clone.command.transaction;
 
+import dev.huck.raft.api.redis.RedisApplier;
+import dev.huck.raft.api.redis.RedisCaller;
+import dev.huck.raft.api.redis.RedisWriteContext;
 import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
@@ -14,15 +17,15 @@ import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ReadyKeys;
 import dev.huck.example.clone.store.WatchedKey;
 import dev.huck.raft.api.Applier;
-import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.Arity;
+import dev.huck.raft.api.command.KeySpec;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -159,7 +162,7 @@ public final class TransactionCommands {
         if (caller == Caller.NONE) {
             return false;
         }
-        ClientTransaction attached = (ClientTransaction) caller.attachment();
+        ClientTransaction attached = (ClientTransaction) RedisCaller.of(caller).attachment();
         RoutingHandler handler = routingHandlers.get(command.name());
         if (handler != null) {
             handler.handle(applier, command, attached == null ? new ClientTransaction() : attached);
@@ -174,7 +177,7 @@ public final class TransactionCommands {
     private void multi(Applier applier, Command command, ClientTransaction transaction) {
         accept(command, transaction, applier.caller());
         transaction.begin();
-        applier.caller().attach(transaction);
+        RedisCaller.of(applier.caller()).attach(transaction);
         applier.reply(Reply::ok);
     }
 
@@ -183,7 +186,7 @@ public final class TransactionCommands {
         if (!transaction.isOpen()) {
             throw new CommandException("ERR DISCARD without MULTI");
         }
-        applier.caller().attach(null);
+        RedisCaller.of(applier.caller()).attach(null);
         applier.reply(Reply::ok);
     }
 
@@ -193,7 +196,7 @@ public final class TransactionCommands {
             return;
         }
         accept(command, transaction, applier.caller());
-        applier.caller().attach(null);
+        RedisCaller.of(applier.caller()).attach(null);
         applier.reply(Reply::ok);
     }
 
@@ -228,7 +231,7 @@ public final class TransactionCommands {
      * transaction.
      */
     public boolean takes(Caller caller, Command command) {
-        if (!(caller.attachment() instanceof ClientTransaction transaction) || !transaction.isOpen()) {
+        if (!(RedisCaller.of(caller).attachment() instanceof ClientTransaction transaction) || !transaction.isOpen()) {
             return false;
         }
         if (!common.contains(command.name())) {
@@ -243,7 +246,7 @@ public final class TransactionCommands {
      * commands.
      */
     public static void onCommandRefused(Caller caller) {
-        if (caller.attachment() instanceof ClientTransaction transaction) {
+        if (RedisCaller.of(caller).attachment() instanceof ClientTransaction transaction) {
             transaction.fail(caller);
         }
     }
@@ -257,7 +260,7 @@ public final class TransactionCommands {
         }
         // This replica may lag, so a linearizable read decides. Otherwise it would refuse writes after a promotion.
         Runnable confirm = transaction.requireConfirmation();
-        applier.readHere(
+        RedisApplier.of(applier).readHere(
                 (context, ignored, reply) -> {
                     String refusal = readOnly.refusal(context);
                     if (refusal != null && isWrite(command)) {
@@ -284,20 +287,20 @@ public final class TransactionCommands {
     private void exec(Applier applier, Command exec, ClientTransaction transaction) {
         Caller caller = applier.caller();
         if (exec.count() > 0) {
-            caller.attach(null);
+            RedisCaller.of(caller).attach(null);
             throw new CommandException(
                     "EXECABORT Transaction discarded because of: wrong number of arguments for 'exec' command");
         }
         if (!transaction.isOpen()) {
             throw new CommandException("ERR EXEC without MULTI");
         }
-        caller.attach(null);
+        RedisCaller.of(caller).attach(null);
         if (transaction.isAborted()) {
             throw new CommandException(ABORTED);
         }
         transaction.check(caller);
         String name = transaction.takesMemory(commands) ? TRANSACTION : LEAN;
-        transaction.checkEndsIn(caller.database());
+        transaction.checkEndsIn(RedisCaller.of(caller).database());
         if (transaction.isExact() && transaction.isConfirmed() && !transaction.hasInfo()) {
             applier.replace(transaction.command(name));
         } else {
@@ -322,9 +325,9 @@ public final class TransactionCommands {
         if (transaction.isOpen()) {
             throw new CommandException("ERR WATCH inside MULTI is not allowed");
         }
-        caller.attach(transaction);
+        RedisCaller.of(caller).attach(transaction);
         WatchedKeys watch = transaction.watch(caller, command, database.lastChange());
-        applier.readHere(
+        RedisApplier.of(applier).readHere(
                 (context, same, reply) -> {
                     for (int i = 0; i < same.count(); i++) {
                         // If the key has just expired, this lookup makes the log record the current time first.
@@ -423,9 +426,9 @@ public final class TransactionCommands {
         }
         try {
             database.runNested(commands, context, part, reply);
-            context.ranInTransaction(ScriptCommands.asSent(part), null);
+            RedisWriteContext.of(context).ranInTransaction(ScriptCommands.asSent(part), null);
         } catch (CommandException e) {
-            context.ranInTransaction(ScriptCommands.asSent(part), e.getMessage());
+            RedisWriteContext.of(context).ranInTransaction(ScriptCommands.asSent(part), e.getMessage());
             // Commands validate before they reply, so the failed command has not written a partial reply.
             reply.error(String.valueOf(e.getMessage()));
         }

@@ -1,8 +1,8 @@
 package dev.huck.runtime.group.connection;
 
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.ReadOptions;
-import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.runtime.connection.ConnectionSettings;
 import dev.huck.runtime.reply.RecordedOutput;
 import java.util.List;
@@ -20,7 +20,7 @@ public interface GroupConnection {
     void submit(Command command, ReadOptions options, ConnectionSettings settings);
 
     /** Turns tracking on, or off for null. The options' writer is not used; invalidations arrive as output. */
-    void track(@Nullable TrackingOptions options, ConnectionSettings settings);
+    void track(RedisSession.@Nullable TrackingOptions options, ConnectionSettings settings);
 
     /** Ends a batch of commands. */
     void flush();

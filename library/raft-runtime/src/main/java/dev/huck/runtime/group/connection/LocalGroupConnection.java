@@ -1,8 +1,8 @@
 package dev.huck.runtime.group.connection;
 
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.ReadOptions;
-import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.runtime.connection.ConnectionSettings;
 import dev.huck.runtime.connection.GroupChannel;
 import dev.huck.runtime.connection.ResolvedCommand;
@@ -81,13 +81,13 @@ public final class LocalGroupConnection implements GroupConnection {
     }
 
     @Override
-    public void track(@Nullable TrackingOptions options, ConnectionSettings settings) {
+    public void track(RedisSession.@Nullable TrackingOptions options, ConnectionSettings settings) {
         commands++;
         channel(settings)
                 .track(
                         options == null
                                 ? null
-                                : new TrackingOptions(
+                                : new RedisSession.TrackingOptions(
                                         options.prefixes(), options.noLoop(), (sink, keys) -> output.recorder()
                                                 .add(RecordedOutput.invalidation(keys))));
     }

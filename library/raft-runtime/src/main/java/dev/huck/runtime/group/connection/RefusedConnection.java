@@ -1,8 +1,8 @@
 package dev.huck.runtime.group.connection;
 
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.ReadOptions;
-import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.runtime.connection.ConnectionSettings;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,7 +22,7 @@ public final class RefusedConnection implements GroupConnection {
     public void submit(Command command, ReadOptions options, ConnectionSettings settings) {}
 
     @Override
-    public void track(@Nullable TrackingOptions options, ConnectionSettings settings) {}
+    public void track(RedisSession.@Nullable TrackingOptions options, ConnectionSettings settings) {}
 
     @Override
     public void flush() {}

@@ -1,7 +1,7 @@
 package dev.huck.runtime.group.directory;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.RestorePoint;
+import dev.huck.raft.api.admin.RestorePoint;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package dev.huck.runtime.group.directory;
 
-import dev.huck.raft.api.RestorePoint;
+import dev.huck.raft.api.admin.RestorePoint;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;

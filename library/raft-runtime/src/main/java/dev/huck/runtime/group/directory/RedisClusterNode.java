@@ -1,6 +1,6 @@
 package dev.huck.runtime.group.directory;
 
-import dev.huck.raft.api.internal.HashSlot;
+import dev.huck.common.HashSlot;
 
 /**
  * The node of a Redis Cluster that one cluster port appears as.

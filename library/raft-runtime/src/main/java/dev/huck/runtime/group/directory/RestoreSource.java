@@ -1,6 +1,6 @@
 package dev.huck.runtime.group.directory;
 
-import dev.huck.raft.api.RestorePoint;
+import dev.huck.raft.api.admin.RestorePoint;
 
 /**
  * The backup from which a group's first replica founds the group. It names an exact position, so that every node that can

@@ -1,10 +1,10 @@
 package dev.huck.runtime.group.env;
 
-import dev.huck.raft.api.ConfigurationInfo;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.Groups;
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.admin.ConfigurationInfo;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.NodeStatus;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.runtime.cluster.ConsensusLimits;

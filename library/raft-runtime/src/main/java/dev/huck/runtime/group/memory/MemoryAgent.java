@@ -1,9 +1,9 @@
 package dev.huck.runtime.group.memory;
 
-import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.MemorySharing;
 import dev.huck.raft.api.MemorySharing.Grant;
 import dev.huck.raft.api.MemorySharing.Usage;
+import dev.huck.raft.api.admin.MemberInfo;
 import dev.huck.runtime.apply.StateMachineRunner;
 import dev.huck.runtime.connection.SharedConnectionContext;
 import dev.huck.runtime.env.EventThread;

@@ -1,7 +1,7 @@
 package dev.huck.runtime.group.placement;
 
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.NodeStatus;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package dev.huck.runtime.group.placement;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.MembershipChange;
-import dev.huck.raft.api.NodeStatus;
-import dev.huck.raft.api.Voting;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.MembershipChange;
+import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.Voting;
 import dev.huck.runtime.group.directory.DirectoryCommands;
 import dev.huck.runtime.group.directory.GroupRecord;
 import dev.huck.runtime.group.directory.ReplicaRecord;

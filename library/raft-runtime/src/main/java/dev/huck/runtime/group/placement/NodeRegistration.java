@@ -1,7 +1,7 @@
 package dev.huck.runtime.group.placement;
 
-import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.admin.NodeStatus;
 import dev.huck.runtime.group.directory.DirectoryCommands;
 import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.group.directory.NodeAttributes;

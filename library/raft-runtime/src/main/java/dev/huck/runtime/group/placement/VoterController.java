@@ -1,8 +1,8 @@
 package dev.huck.runtime.group.placement;
 
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.MembershipChange;
-import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.MembershipChange;
+import dev.huck.raft.api.admin.NodeStatus;
 import dev.huck.runtime.engine.ClusterAdmin;
 import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.group.placement.VoterPlanner.Contact;

@@ -1,9 +1,9 @@
 package dev.huck.runtime.group.relay;
 
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.ReadOptions;
-import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.runtime.connection.ConnectionSettings;
 import dev.huck.runtime.group.connection.ClientDescription;
 import dev.huck.runtime.group.connection.GroupConnection;
@@ -85,8 +85,7 @@ final class RelayMessageReader {
         return Command.decode(ByteBuffer.wrap(bytes()));
     }
 
-    @Nullable
-    TrackingOptions tracking() {
+    RedisSession.@Nullable TrackingOptions tracking() {
         if (!flag()) {
             return null;
         }
@@ -94,7 +93,7 @@ final class RelayMessageReader {
         for (int left = in.getInt(); left > 0; left--) {
             prefixes.add(bytes());
         }
-        return new TrackingOptions(prefixes, flag(), (sink, keys) -> {});
+        return new RedisSession.TrackingOptions(prefixes, flag(), (sink, keys) -> {});
     }
 
     /** @param whenSent the task of each {@link RecordedOutput.Type#DELIVERY_CHECK} */

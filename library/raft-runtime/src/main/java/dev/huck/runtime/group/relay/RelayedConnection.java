@@ -1,8 +1,8 @@
 package dev.huck.runtime.group.relay;
 
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.ReadOptions;
-import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.runtime.connection.ConnectionSettings;
 import dev.huck.runtime.group.connection.ClientDescription;
 import dev.huck.runtime.group.connection.GroupConnection;
@@ -50,7 +50,7 @@ final class RelayedConnection implements GroupConnection {
     }
 
     @Override
-    public void track(@Nullable TrackingOptions options, ConnectionSettings settings) {
+    public void track(RedisSession.@Nullable TrackingOptions options, ConnectionSettings settings) {
         update(settings);
         out.begin(RelayMessageType.TRACK);
         out.tracking(options);

@@ -1,8 +1,8 @@
 package dev.huck.runtime.group.routing;
 
+import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
@@ -20,7 +20,7 @@ public final class ChannelSubscription {
     private final GroupLocator locator;
     private final String group;
     private final String channel;
-    private final MessageListener listener;
+    private final Node.MessageListener listener;
 
     // Used only by the locator's thread, which stands for the connection's thread.
     private @Nullable Subscriber current;
@@ -32,7 +32,7 @@ public final class ChannelSubscription {
             GroupLocator locator,
             String group,
             String channel,
-            MessageListener listener) {
+            Node.MessageListener listener) {
         this.sessions = sessions;
         this.locator = locator;
         this.group = group;

@@ -1,7 +1,7 @@
 package dev.huck.runtime.group.routing;
 
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.admin.NodeStatus;
 import dev.huck.runtime.group.connection.GroupEndpoint;
 import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.group.directory.GroupRecord;

@@ -1,9 +1,9 @@
 package dev.huck.runtime.group.routing;
 
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.runtime.connection.GroupChannel;
 import dev.huck.runtime.connection.ResolvedCommand;
 import dev.huck.runtime.group.connection.GroupConnection;
@@ -426,10 +426,10 @@ public final class GroupRoute {
 
         private final ArrayDeque<RoutedCommand> sent = new ArrayDeque<>();
         private ClientOutput.@Nullable Source source;
-        private @Nullable TrackingOptions tracking;
+        private RedisSession.@Nullable TrackingOptions tracking;
 
         /** Writes invalidations, also those that arrive after tracking was turned off. */
-        private TrackingOptions.InvalidationWriter invalidations = (sink, keys) -> {};
+        private RedisSession.TrackingOptions.InvalidationWriter invalidations = (sink, keys) -> {};
 
         /** Turns tracking on at the next replica, for a client that listens to prefixes and may send no command. */
         private @Nullable RoutedCommand resubscription;
@@ -484,7 +484,7 @@ public final class GroupRoute {
 
         @SuppressWarnings("ReferenceEquality") // each change of the options creates a new instance
         private void updateTracking(RoutedCommand request) {
-            TrackingOptions wanted = request.settings().tracking();
+            RedisSession.TrackingOptions wanted = request.settings().tracking();
             if (wanted != tracking) {
                 tracking = wanted;
                 invalidations = wanted == null ? invalidations : wanted.writer();
@@ -572,7 +572,7 @@ public final class GroupRoute {
         }
 
         void push(RecordedOutput received, ClientOutput.@Nullable Source from) {
-            TrackingOptions.InvalidationWriter writer = invalidations;
+            RedisSession.TrackingOptions.InvalidationWriter writer = invalidations;
             RecordedOutput message = received.type() == RecordedOutput.Type.INVALIDATION
                     ? received.writtenBy(client -> writer.write(client.replies(), received.keys()))
                     : received;

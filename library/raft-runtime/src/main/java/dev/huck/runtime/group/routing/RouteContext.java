@@ -1,9 +1,9 @@
 package dev.huck.runtime.group.routing;
 
+import dev.huck.common.PermissionHolder;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.internal.PermissionHolder;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
 import dev.huck.raft.api.spi.ClientConnection;

@@ -1,6 +1,6 @@
 package dev.huck.runtime.pubsub.state;
 
-import dev.huck.raft.api.internal.SharedBudget;
+import dev.huck.common.SharedBudget;
 import dev.huck.runtime.memory.BudgetReservation;
 import java.util.ArrayDeque;
 import java.util.function.Predicate;

@@ -1,8 +1,8 @@
 package dev.huck.runtime.pubsub.state;
 
+import dev.huck.common.Glob;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
-import dev.huck.raft.api.internal.Glob;
 import dev.huck.runtime.cluster.Configuration;
 import dev.huck.runtime.cluster.Member;
 import dev.huck.runtime.entry.SessionTag;

@@ -1,9 +1,9 @@
 package dev.huck.runtime.pubsub.state;
 
+import dev.huck.common.Glob;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.api.internal.Glob;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collection;

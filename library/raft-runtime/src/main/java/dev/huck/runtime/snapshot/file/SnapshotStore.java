@@ -1,6 +1,6 @@
 package dev.huck.runtime.snapshot.file;
 
-import dev.huck.raft.api.DirectoryInfo;
+import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.runtime.cluster.Configuration;
@@ -119,8 +119,8 @@ public final class SnapshotStore implements AutoCloseable {
             long digest,
             boolean isMarker) {
 
-        public DirectoryInfo.SnapshotFile describe() {
-            return new DirectoryInfo.SnapshotFile(
+        public NodeDirectory.Info.SnapshotFile describe() {
+            return new NodeDirectory.Info.SnapshotFile(
                     name, position.index(), position.term(), LoggedEntryDecoder.time(stamp), length);
         }
     }

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
-import dev.huck.raft.api.MissingArgumentException;
+import dev.huck.raft.api.internal.MissingArgumentException;
 import dev.huck.runtime.entry.SessionTag;
 import dev.huck.runtime.group.directory.ReplicaRecord.State;
 import java.io.ByteArrayInputStream;

@@ -2,12 +2,11 @@ package dev.huck.runtime.group.placement;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.raft.api.ConfigurationInfo;
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.NodeStatus;
-import dev.huck.raft.api.Role;
-import dev.huck.raft.api.VersionRange;
-import dev.huck.raft.api.Voting;
+import dev.huck.raft.api.admin.ConfigurationInfo;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.Role;
+import dev.huck.raft.api.admin.Voting;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -31,7 +30,7 @@ class LeaderPreferenceTest {
     private long now;
 
     private NodeStatus status() {
-        VersionRange versions = new VersionRange(1, 1);
+        MemberInfo.Versions versions = new MemberInfo.Versions(1, 1);
         List<MemberInfo> members = LongStream.rangeClosed(1, 3)
                 .mapToObj(id -> new MemberInfo(
                         "" + id,

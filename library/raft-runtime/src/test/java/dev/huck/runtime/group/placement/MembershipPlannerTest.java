@@ -4,13 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.ConfigurationInfo;
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.MembershipChange.Kind;
-import dev.huck.raft.api.NodeStatus;
-import dev.huck.raft.api.Role;
-import dev.huck.raft.api.VersionRange;
-import dev.huck.raft.api.Voting;
+import dev.huck.raft.api.admin.ConfigurationInfo;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.MembershipChange.Kind;
+import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.Role;
+import dev.huck.raft.api.admin.Voting;
 import dev.huck.runtime.group.directory.DirectoryCommands;
 import dev.huck.runtime.group.directory.ReplicaRecord;
 import dev.huck.runtime.group.directory.TestDirectory;
@@ -49,8 +48,8 @@ class MembershipPlannerTest {
                         storeId,
                         node + ":1",
                         voting,
-                        VersionRange.ONE,
-                        VersionRange.ONE,
+                        new MemberInfo.Versions(1, 1),
+                        new MemberInfo.Versions(1, 1),
                         OptionalLong.of(applied)));
     }
 

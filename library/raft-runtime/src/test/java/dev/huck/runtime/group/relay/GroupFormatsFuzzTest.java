@@ -1,12 +1,12 @@
 package dev.huck.runtime.group.relay;
 
+import dev.huck.raft.api.redis.RedisSession;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.ReadOptions;
-import dev.huck.raft.api.spi.TrackingOptions;
 import dev.huck.runtime.connection.ConnectionSettings;
 import dev.huck.runtime.env.Disk;
 import dev.huck.runtime.env.ReplicaIdentity;
@@ -112,7 +112,7 @@ class GroupFormatsFuzzTest {
         out.client(CLIENT);
         out.settings(SETTINGS);
         out.command(Command.of("set", "key", "value"));
-        out.tracking(new TrackingOptions(List.of(new byte[3]), true, (sink, keys) -> {}));
+        out.tracking(new RedisSession.TrackingOptions(List.of(new byte[3]), true, (sink, keys) -> {}));
         out.outputs(List.of(RecordedOutput.error("ERR x")));
         ByteBuffer taken = out.take();
         byte[] bytes = new byte[taken.remaining()];

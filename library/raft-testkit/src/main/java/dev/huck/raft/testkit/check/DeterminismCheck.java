@@ -1,7 +1,7 @@
 package dev.huck.raft.testkit.check;
 
+import dev.huck.common.Texts;
 import dev.huck.raft.api.StateChecksum;
-import dev.huck.raft.api.internal.Texts;
 import dev.huck.raft.core.consensus.invariant.InvariantViolationReporter;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package dev.huck.raft.testkit.check;
 
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
 import dev.huck.raft.core.consensus.invariant.InvariantViolationReporter;

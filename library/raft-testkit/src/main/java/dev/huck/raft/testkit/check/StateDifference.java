@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
-import dev.huck.raft.api.internal.Texts;
+import dev.huck.common.Texts;
 import java.io.IOException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,7 @@ package dev.huck.raft.testkit.cluster;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;

@@ -1,12 +1,12 @@
 package dev.huck.raft.testkit.cluster;
 
-import dev.huck.raft.api.ConfigurationInfo;
-import dev.huck.raft.api.GroupInfo;
 import dev.huck.raft.api.Health;
 import dev.huck.raft.api.Node;
-import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.ConfigurationInfo;
+import dev.huck.raft.api.admin.GroupInfo;
+import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.runtime.node.AbstractNode;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package dev.huck.raft.testkit.sim;
 
-import dev.huck.raft.api.GroupInfo;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.admin.GroupInfo;
 import dev.huck.raft.testkit.check.StateMachineSafetyCheck;
 import dev.huck.raft.testkit.sim.client.GroupSwitchingClient;
 import dev.huck.raft.testkit.sim.client.GroupWorkload;

@@ -1,7 +1,7 @@
 package dev.huck.raft.testkit.sim;
 
 import dev.huck.raft.api.Durability;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
 import dev.huck.raft.testkit.sim.cluster.InvariantChecker;
 import dev.huck.raft.testkit.sim.cluster.RaftNodeFactory;

@@ -1,9 +1,9 @@
 package dev.huck.raft.testkit.sim;
 
 import dev.huck.raft.api.ClusterHealth;
-import dev.huck.raft.api.GroupInfo;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.admin.GroupInfo;
 import dev.huck.raft.testkit.sim.cluster.SimCluster;
 import dev.huck.raft.testkit.sim.world.SimEvent;
 import dev.huck.raft.testkit.sim.world.SimRandom;

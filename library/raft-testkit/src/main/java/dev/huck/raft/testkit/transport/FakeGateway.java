@@ -1,5 +1,6 @@
 package dev.huck.raft.testkit.transport;
 
+import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Options;
@@ -8,7 +9,6 @@ import dev.huck.raft.api.Result;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.api.spi.ReplySink;
-import dev.huck.raft.api.spi.Session;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.api.spi.TransportProvider;
 import java.io.IOException;
@@ -112,7 +112,7 @@ final class FakeGateway implements Gateway, AutoCloseable {
     }
 
     /** A fake handler of one client's connection, which records its commands. */
-    final class RecordingSession implements Session {
+    final class RecordingSession extends IdleSession {
         /** The command after which an {@link EchoHandler} takes over the connection. */
         static final String LEAVE = "leave";
 
@@ -241,5 +241,45 @@ final class FakeGateway implements Gateway, AutoCloseable {
         public void closed() {
             runExclusively(closed::incrementAndGet);
         }
+    }
+
+    @Override
+    public long firstClientId() {
+        return 1;
+    }
+
+    @Override
+    public boolean received(byte[] frame, Consumer<String> sender) {
+        received(frame);
+        return true;
+    }
+
+    @Override
+    public void unreachable(String address) {}
+
+    @Override
+    public boolean leads() {
+        return true;
+    }
+
+    @Override
+    public boolean isMasterAt(int clusterPortIndex) {
+        return leads();
+    }
+
+    @Override
+    public int disconnectClientsOf(String user) {
+        return 0;
+    }
+
+    @Override
+    public Node node() {
+        throw new UnsupportedOperationException(
+                "this Gateway does not override node(), which connections of other protocols need");
+    }
+
+    @Override
+    public boolean may(String remote, String user, String password, Command command) {
+        return true;
     }
 }

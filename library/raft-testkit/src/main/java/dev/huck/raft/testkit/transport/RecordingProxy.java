@@ -2,7 +2,7 @@ package dev.huck.raft.testkit.transport;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.huck.raft.api.internal.HostPort;
+import dev.huck.common.HostPort;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;

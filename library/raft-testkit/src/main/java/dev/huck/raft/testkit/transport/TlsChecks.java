@@ -3,10 +3,10 @@ package dev.huck.raft.testkit.transport;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.common.Pem;
+import dev.huck.common.SslContexts;
+import dev.huck.common.TlsFiles;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.internal.Pem;
-import dev.huck.raft.api.internal.SslContexts;
-import dev.huck.raft.api.internal.TlsFiles;
 import dev.huck.raft.api.spi.TransportSecurity;
 import dev.huck.raft.testkit.transport.SecurityFixture.Forbidden;
 import java.io.IOException;

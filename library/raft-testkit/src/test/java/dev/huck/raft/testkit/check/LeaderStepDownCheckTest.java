@@ -2,7 +2,7 @@ package dev.huck.raft.testkit.check;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.runtime.cluster.Configuration;
 import dev.huck.runtime.cluster.Member;
 import dev.huck.runtime.cluster.Member.SupportedVersions;

@@ -2,7 +2,7 @@ package dev.huck.raft.testkit.check;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

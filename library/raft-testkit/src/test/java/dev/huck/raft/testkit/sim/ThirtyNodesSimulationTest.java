@@ -3,7 +3,7 @@ package dev.huck.raft.testkit.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.admin.MemberInfo;
 import dev.huck.raft.testkit.sim.cluster.RaftNodeFactory;
 import dev.huck.raft.testkit.sim.profile.SimFaultKind;
 import dev.huck.raft.testkit.sim.profile.SimPlacementProfile;

@@ -3,7 +3,7 @@ package dev.huck.service.http.operations;
 import dev.huck.raft.api.ClusterHealth;
 import dev.huck.raft.api.ClusterHealth.NodeHealth;
 import dev.huck.raft.api.ClusterHealth.Problem;
-import dev.huck.raft.api.NodeProblem;
+import dev.huck.raft.api.admin.NodeProblem;
 import dev.huck.service.http.Request;
 import dev.huck.service.http.Resource;
 import dev.huck.service.http.Response;

@@ -2,7 +2,7 @@ package dev.huck.service.http.operations;
 
 import dev.huck.raft.api.Health;
 import dev.huck.raft.api.Health.Check;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.service.http.Request;
 import dev.huck.service.http.Resource;
 import dev.huck.service.http.Response;

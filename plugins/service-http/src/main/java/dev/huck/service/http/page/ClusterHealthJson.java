@@ -2,8 +2,8 @@ package dev.huck.service.http.page;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.huck.raft.api.ClusterHealth;
-import dev.huck.raft.api.NodeProblem;
-import dev.huck.raft.api.VersionStatus;
+import dev.huck.raft.api.admin.NodeProblem;
+import dev.huck.raft.api.admin.VersionStatus;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;

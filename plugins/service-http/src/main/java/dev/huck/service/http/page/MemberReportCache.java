@@ -1,8 +1,8 @@
 package dev.huck.service.http.page;
 
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.MemberReport;
 import dev.huck.raft.api.Node;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.MemberReport;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

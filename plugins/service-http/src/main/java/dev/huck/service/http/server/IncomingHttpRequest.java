@@ -1,9 +1,9 @@
 package dev.huck.service.http.server;
 
+import dev.huck.common.ForwardingAware;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Node;
-import dev.huck.raft.api.internal.ForwardingAware;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.service.http.Request;
 import dev.huck.service.http.Resource;

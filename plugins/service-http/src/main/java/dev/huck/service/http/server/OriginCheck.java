@@ -1,6 +1,6 @@
 package dev.huck.service.http.server;
 
-import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.admin.MemberInfo;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.service.http.Response;
 import io.netty.handler.codec.http.HttpHeaderNames;

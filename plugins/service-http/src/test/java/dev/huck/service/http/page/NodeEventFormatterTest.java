@@ -2,11 +2,10 @@ package dev.huck.service.http.page;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.NodeEvent;
-import dev.huck.raft.api.PastEvent;
-import dev.huck.raft.api.VersionRange;
-import dev.huck.raft.api.Voting;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.NodeEvent;
+import dev.huck.raft.api.admin.PastEvent;
+import dev.huck.raft.api.admin.Voting;
 import java.time.Instant;
 import java.util.List;
 import java.util.OptionalLong;
@@ -15,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class NodeEventFormatterTest {
     private static PastEvent members(long number, String... addresses) {
-        VersionRange versions = new VersionRange(1, 1);
+        MemberInfo.Versions versions = new MemberInfo.Versions(1, 1);
         List<MemberInfo> members = Stream.of(addresses)
                 .map(address ->
                         new MemberInfo(address, 1, address, Voting.VOTER, versions, versions, OptionalLong.empty()))

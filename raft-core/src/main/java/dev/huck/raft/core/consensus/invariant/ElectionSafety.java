@@ -1,6 +1,6 @@
 package dev.huck.raft.core.consensus.invariant;
 
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import java.util.HashMap;
 import java.util.Map;
 

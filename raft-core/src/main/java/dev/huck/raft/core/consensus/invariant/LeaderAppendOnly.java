@@ -1,6 +1,6 @@
 package dev.huck.raft.core.consensus.invariant;
 
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.api.spi.LogPosition;
 
 /** Checks that a leader only appends to its log, and neither overwrites nor deletes entries (Raft §5.3, figure 3). */

@@ -1,7 +1,7 @@
 package dev.huck.raft.core.replica.loop;
 
 import dev.huck.raft.api.Redirect;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.core.consensus.RaftEffect;
 import dev.huck.raft.core.consensus.RaftEvent;
 import dev.huck.runtime.cluster.Configuration;

@@ -2,12 +2,12 @@ package dev.huck.raft.core.replica.loop;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.MemberReport;
-import dev.huck.raft.api.MembershipChange;
-import dev.huck.raft.api.NodeStatus;
-import dev.huck.raft.api.PastEvent;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.MemberReport;
+import dev.huck.raft.api.admin.MembershipChange;
+import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.PastEvent;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.core.consensus.RaftEvent;
 import dev.huck.raft.core.replica.monitor.NodeStatusReports;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;

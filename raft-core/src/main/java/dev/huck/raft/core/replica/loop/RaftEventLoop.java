@@ -1,9 +1,9 @@
 package dev.huck.raft.core.replica.loop;
 
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.NodeEvent;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.NodeEvent;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.core.consensus.Raft;
 import dev.huck.raft.core.consensus.RaftEffect;
 import dev.huck.raft.core.consensus.RaftEvent;

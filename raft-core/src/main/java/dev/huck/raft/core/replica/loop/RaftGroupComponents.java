@@ -2,8 +2,8 @@ package dev.huck.raft.core.replica.loop;
 
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.NodeEvent;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.admin.NodeEvent;
 import dev.huck.raft.core.consensus.Raft;
 import dev.huck.raft.core.consensus.RaftEvent;
 import dev.huck.raft.core.consensus.RaftStateLoader;

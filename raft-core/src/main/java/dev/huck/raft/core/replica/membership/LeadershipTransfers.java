@@ -1,7 +1,7 @@
 package dev.huck.raft.core.replica.membership;
 
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.core.consensus.Raft;
 import dev.huck.raft.core.consensus.RaftEffect;
 import dev.huck.raft.core.consensus.RaftEvent;

@@ -1,8 +1,8 @@
 package dev.huck.raft.core.replica.membership;
 
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.MemberReport;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.MemberReport;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import dev.huck.runtime.cluster.Configuration;
 import dev.huck.runtime.cluster.Member;

@@ -1,9 +1,9 @@
 package dev.huck.raft.core.replica.membership;
 
+import dev.huck.common.HostPort;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.MembershipChange;
-import dev.huck.raft.api.MembershipChange.Kind;
-import dev.huck.raft.api.internal.HostPort;
+import dev.huck.raft.api.admin.MembershipChange;
+import dev.huck.raft.api.admin.MembershipChange.Kind;
 import dev.huck.runtime.cluster.Configuration;
 import dev.huck.runtime.cluster.ConfigurationChange;
 import dev.huck.runtime.cluster.Member;

@@ -1,7 +1,7 @@
 package dev.huck.raft.core.replica.membership;
 
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.MembershipChange;
+import dev.huck.raft.api.admin.MembershipChange;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.consensus.RaftEffect;
 import dev.huck.raft.core.consensus.RaftEvent;

@@ -1,6 +1,6 @@
 package dev.huck.raft.core.replica.monitor;
 
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.core.consensus.Raft;
 import dev.huck.runtime.message.RaftMessage;
 

@@ -1,6 +1,6 @@
 package dev.huck.raft.core.replica.monitor;
 
-import dev.huck.raft.api.NodeEvent;
+import dev.huck.raft.api.admin.NodeEvent;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import dev.huck.runtime.cluster.Configuration;
 import dev.huck.runtime.engine.StateDivergence;

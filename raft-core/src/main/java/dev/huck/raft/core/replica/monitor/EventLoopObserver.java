@@ -1,13 +1,13 @@
 package dev.huck.raft.core.replica.monitor;
 
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.NodeEvent;
-import dev.huck.raft.api.NodeEvent.ConfigurationChanged;
-import dev.huck.raft.api.NodeEvent.SnapshotInstalled;
-import dev.huck.raft.api.NodeEvent.SnapshotSent;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.PastEvent;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.NodeEvent;
+import dev.huck.raft.api.admin.NodeEvent.ConfigurationChanged;
+import dev.huck.raft.api.admin.NodeEvent.SnapshotInstalled;
+import dev.huck.raft.api.admin.NodeEvent.SnapshotSent;
+import dev.huck.raft.api.admin.PastEvent;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.core.consensus.Raft;
 import dev.huck.raft.core.consensus.RaftEffect;
 import dev.huck.raft.core.consensus.RaftEvent;

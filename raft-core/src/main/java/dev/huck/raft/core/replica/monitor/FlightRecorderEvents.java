@@ -1,6 +1,6 @@
 package dev.huck.raft.core.replica.monitor;
 
-import dev.huck.raft.api.NodeEvent;
+import dev.huck.raft.api.admin.NodeEvent;
 import jdk.jfr.Category;
 import jdk.jfr.Description;
 import jdk.jfr.Event;

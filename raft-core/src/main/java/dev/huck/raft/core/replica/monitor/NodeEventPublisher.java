@@ -1,9 +1,9 @@
 package dev.huck.raft.core.replica.monitor;
 
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.NodeEvent;
 import dev.huck.raft.api.NodeListener;
-import dev.huck.raft.api.PastEvent;
+import dev.huck.raft.api.admin.NodeEvent;
+import dev.huck.raft.api.admin.PastEvent;
 import dev.huck.runtime.env.EventThread;
 import dev.huck.runtime.logging.EngineLogger;
 import dev.huck.runtime.metrics.NodeMetrics;

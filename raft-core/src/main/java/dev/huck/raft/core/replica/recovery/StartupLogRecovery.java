@@ -2,7 +2,7 @@ package dev.huck.raft.core.replica.recovery;
 
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.NodeEvent;
+import dev.huck.raft.api.admin.NodeEvent;
 import dev.huck.raft.api.spi.CorruptLogException;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;

@@ -3,10 +3,10 @@ package dev.huck.raft.core.replica.loop;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Redirect;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.replica.peer.PeerMessenger;

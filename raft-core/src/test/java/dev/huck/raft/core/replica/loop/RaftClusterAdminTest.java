@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.core.node.RaftNode;
 import dev.huck.raft.core.testing.ManualCluster;
 import dev.huck.raft.core.testing.ManualCluster.TestNode;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.huck.raft.api.MemberReport;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.MemberReport;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.core.replica.peer.PeerMessenger;
 import dev.huck.raft.core.testing.DecodingTransport;
 import dev.huck.runtime.cluster.Configuration;

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.MembershipChange;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.MembershipChange;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.consensus.RaftEffect;
 import dev.huck.raft.core.consensus.RaftEvent;

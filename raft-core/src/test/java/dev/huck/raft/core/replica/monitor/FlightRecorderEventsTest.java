@@ -2,8 +2,8 @@ package dev.huck.raft.core.replica.monitor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.raft.api.NodeEvent;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.NodeEvent;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.runtime.disk.SlowSyncJfrEvent;
 import java.nio.file.Path;
 import java.util.List;

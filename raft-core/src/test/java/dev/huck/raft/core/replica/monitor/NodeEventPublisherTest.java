@@ -8,13 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.MemberInfo;
-import dev.huck.raft.api.MemberReport;
-import dev.huck.raft.api.NodeEvent;
 import dev.huck.raft.api.NodeListener;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.PastEvent;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.MemberInfo;
+import dev.huck.raft.api.admin.MemberReport;
+import dev.huck.raft.api.admin.NodeEvent;
+import dev.huck.raft.api.admin.PastEvent;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.consensus.Raft;
 import dev.huck.raft.core.consensus.RaftEffect;

@@ -2,7 +2,7 @@ package dev.huck.raft.core.replica.monitor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.core.consensus.Raft;
 import dev.huck.raft.core.testing.ScriptedRaftDriver;
 import dev.huck.runtime.cluster.Member.VotingStatus;

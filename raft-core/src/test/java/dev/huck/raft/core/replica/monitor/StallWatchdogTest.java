@@ -3,7 +3,7 @@ package dev.huck.raft.core.replica.monitor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.api.NodeEvent;
+import dev.huck.raft.api.admin.NodeEvent;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.consensus.Raft;

@@ -17,9 +17,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.NodeEvent;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.VersionRange;
+import dev.huck.raft.api.admin.NodeEvent;
 import dev.huck.raft.api.spi.CorruptLogException;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;

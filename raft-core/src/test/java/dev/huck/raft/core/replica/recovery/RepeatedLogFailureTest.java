@@ -12,7 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.NodeEvent;
+import dev.huck.raft.api.admin.NodeEvent;
 import dev.huck.raft.api.spi.CorruptLogException;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;

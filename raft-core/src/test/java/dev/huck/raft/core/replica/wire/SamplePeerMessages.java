@@ -1,7 +1,7 @@
 package dev.huck.raft.core.replica.wire;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.runtime.cluster.Configuration;

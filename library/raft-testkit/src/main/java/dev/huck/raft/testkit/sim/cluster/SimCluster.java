@@ -4,7 +4,7 @@ import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
 import dev.huck.raft.testkit.check.DiskStateUseCheck;

@@ -1,7 +1,7 @@
 package dev.huck.raft.testkit.sim.cluster;
 
 import dev.huck.raft.api.Durability;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;

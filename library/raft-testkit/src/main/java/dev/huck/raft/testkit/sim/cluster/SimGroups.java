@@ -1,9 +1,9 @@
 package dev.huck.raft.testkit.sim.cluster;
 
 import dev.huck.raft.api.Durability;
-import dev.huck.raft.api.GroupInfo;
-import dev.huck.raft.api.GroupPlacement;
 import dev.huck.raft.api.Node;
+import dev.huck.raft.api.admin.GroupInfo;
+import dev.huck.raft.api.admin.GroupPlacement;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
 import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;

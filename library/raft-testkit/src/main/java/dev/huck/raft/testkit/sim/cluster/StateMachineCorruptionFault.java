@@ -1,7 +1,7 @@
 package dev.huck.raft.testkit.sim.cluster;
 
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.NodeEvent;
+import dev.huck.raft.api.admin.NodeEvent;
 import dev.huck.raft.testkit.sim.machine.RegisterMachine;
 import dev.huck.raft.testkit.sim.machine.StateMachineFaultInjector.BitFlipTarget;
 import dev.huck.raft.testkit.sim.world.SimHost;

@@ -1,11 +1,11 @@
 package dev.huck.raft.testkit.sim.faults;
 
-import dev.huck.raft.api.GroupInfo;
-import dev.huck.raft.api.GroupPlacement;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.Node;
+import dev.huck.raft.api.admin.GroupInfo;
+import dev.huck.raft.api.admin.GroupPlacement;
+import dev.huck.raft.api.admin.MemberInfo;
 import dev.huck.raft.testkit.sim.cluster.SimApplication;
 import dev.huck.raft.testkit.sim.cluster.SimCluster;
 import dev.huck.raft.testkit.sim.cluster.SimGroup;

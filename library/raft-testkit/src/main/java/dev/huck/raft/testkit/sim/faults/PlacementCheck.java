@@ -1,6 +1,6 @@
 package dev.huck.raft.testkit.sim.faults;
 
-import dev.huck.raft.api.GroupInfo;
+import dev.huck.raft.api.admin.GroupInfo;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
 import dev.huck.raft.testkit.sim.cluster.SimCluster;
 import dev.huck.raft.testkit.sim.cluster.SimClusterHealth;

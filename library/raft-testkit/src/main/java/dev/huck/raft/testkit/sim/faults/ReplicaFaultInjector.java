@@ -1,8 +1,8 @@
 package dev.huck.raft.testkit.sim.faults;
 
-import dev.huck.raft.api.GroupInfo;
 import dev.huck.raft.api.Node;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.GroupInfo;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.testkit.sim.cluster.SimCluster;
 import dev.huck.raft.testkit.sim.cluster.SimGroup;
 import dev.huck.raft.testkit.sim.cluster.SimReplica;

@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
  * A state machine of queues with expiring, unique elements and a blocking {@code take}. It exercises replicated time
  * and blocking commands.
  */
-public final class BlockingQueueMachine implements Machine {
+public final class BlockingQueueMachine implements Machine, TimeCorrection.Handler {
     private static final int QUEUES = 3;
     private static final long MILLI = 1_000_000L;
     /** The deadline of an element that never expires. */

@@ -1,5 +1,10 @@
 package dev.huck.raft.testkit.sim.machine;
 
+import dev.huck.raft.api.spi.ByteConnection;
+import dev.huck.raft.api.spi.ByteHandler;
+import java.util.function.Function;
+import java.util.List;
+import dev.huck.raft.api.redis.RedisApplier;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
@@ -7,7 +12,6 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.ForwardingMachine;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.MissingArgumentException;
 import dev.huck.raft.api.Mutation;
 import dev.huck.raft.api.Query;
 import dev.huck.raft.api.ReadHandler;
@@ -16,9 +20,10 @@ import dev.huck.raft.api.Responder;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.StateChecksum;
 import dev.huck.raft.api.TimeCorrection;
-import dev.huck.raft.api.VersionAware;
+import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
+import dev.huck.raft.api.internal.MissingArgumentException;
 import dev.huck.raft.testkit.check.DeterminismCheck;
 import dev.huck.raft.testkit.check.StateMachineSafetyCheck;
 import dev.huck.raft.testkit.sim.world.SimRandom;
@@ -36,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Wraps a user's state machine, and compares every write's result and, periodically, the state with the other replicas.
  */
-public final class DeterminismCheckingMachine extends ForwardingMachine implements VersionAware {
+public final class DeterminismCheckingMachine extends ForwardingMachine implements SchemaAware, TimeCorrection.Handler {
     private final String nodeName;
     private final Supplier<? extends Machine> fresh;
     private final DeterminismCheck agreement;
@@ -79,24 +84,43 @@ public final class DeterminismCheckingMachine extends ForwardingMachine implemen
 
     private void tellVersion(Machine machine) {
         if (version > 0) {
-            machine.capability(VersionAware.class).ifPresent(aware -> aware.setVersionInUse(version, recordedSchema));
+            machine.capability(SchemaAware.class).ifPresent(aware -> aware.setVersionInUse(version, recordedSchema));
         }
     }
 
     @Override
     public boolean addsState(int raised) {
-        return delegate()
-                .capability(VersionAware.class)
-                .map(aware -> aware.addsState(raised))
-                .orElse(false);
+        return SchemaAware.of(delegate()).addsState(raised);
     }
 
     @Override
     public boolean needsEarlierSchema() {
-        return delegate()
-                .capability(VersionAware.class)
-                .map(VersionAware::needsEarlierSchema)
-                .orElse(false);
+        return SchemaAware.of(delegate()).needsEarlierSchema();
+    }
+
+    @Override
+    public String schema() {
+        return SchemaAware.of(delegate()).schema();
+    }
+
+    @Override
+    public List<String> conflictsWith(String recorded, boolean hasOtherMembers) {
+        return SchemaAware.of(delegate()).conflictsWith(recorded, hasOtherMembers);
+    }
+
+    @Override
+    public boolean isUnknownAddition(Command write, String recorded) {
+        return SchemaAware.of(delegate()).isUnknownAddition(write, recorded);
+    }
+
+    @Override
+    public void setPeerProtocol(int protocol) {
+        SchemaAware.of(delegate()).setPeerProtocol(protocol);
+    }
+
+    @Override
+    public List<TimerOutcome> outcomesOfLastTick() {
+        return SchemaAware.of(delegate()).outcomesOfLastTick();
     }
 
     /** Returns the position of the last applied command. */
@@ -255,7 +279,10 @@ public final class DeterminismCheckingMachine extends ForwardingMachine implemen
     public void timeCorrected(WriteContext context, TimeCorrection correction) throws IOException {
         beforeApply(context);
         try {
-            super.timeCorrected(context, correction);
+            TimeCorrection.Handler handler = delegate().capability(TimeCorrection.Handler.class).orElse(null);
+            if (handler != null) {
+                handler.timeCorrected(context, correction);
+            }
         } catch (RuntimeException e) {
             agreement.failed("timeCorrected", e);
             throw e;
@@ -266,7 +293,7 @@ public final class DeterminismCheckingMachine extends ForwardingMachine implemen
     }
 
     /** Forwards the state machine's calls to the real applier, and records the results of writes. */
-    private final class RecordingApplier implements Applier {
+    private final class RecordingApplier implements RedisApplier {
         private final Applier applier;
         private final Command command;
 
@@ -368,6 +395,16 @@ public final class DeterminismCheckingMachine extends ForwardingMachine implemen
         @Override
         public void reply(Consumer<Reply> respond) {
             applier.reply(respond);
+        }
+
+        @Override
+        public void readHere(ReadHandler handler, Command argument) {
+            read(handler, argument);
+        }
+
+        @Override
+        public void takeOver(Function<ByteConnection, ByteHandler> opener) {
+            RedisApplier.of(applier).takeOver(opener);
         }
     }
 }

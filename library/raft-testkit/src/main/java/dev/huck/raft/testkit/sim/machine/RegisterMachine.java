@@ -1,7 +1,6 @@
 package dev.huck.raft.testkit.sim.machine;
 
 import dev.huck.raft.api.Applier;
-import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
@@ -13,6 +12,7 @@ import dev.huck.raft.api.ShortReads;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.testkit.check.SimClientOperation.OperationType;
 import dev.huck.raft.testkit.check.StateMachineSafetyCheck;
 import dev.huck.raft.testkit.sim.world.SimRandom;

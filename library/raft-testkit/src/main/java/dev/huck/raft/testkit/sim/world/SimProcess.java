@@ -2,7 +2,7 @@ package dev.huck.raft.testkit.sim.world;
 
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.Role;
+import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.core.consensus.invariant.ConsensusView;
 import java.util.ArrayList;

@@ -47,8 +47,9 @@ final class ProgramClasses {
 
     boolean contains(Class<?> type) {
         String from = location(type);
-        // On the module path, Huck's own programs could not use the internal package from another class loader.
+        // On the module path, Huck's own programs could not use the internal packages from another class loader.
         return type.getName().startsWith("dev.huck.raft.api.internal.")
+                || type.getName().startsWith("dev.huck.common.")
                 || (!from.isEmpty()
                         && !shared.contains(from)
                         && (from.equals(location)

@@ -1,5 +1,9 @@
 package dev.huck.raft.testkit.sim.cluster;
 
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Command;
+import java.util.function.Consumer;
+import dev.huck.raft.api.Node;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -137,6 +141,52 @@ class SimNetworkTest {
             public void received(byte[] frame) {
                 got.add((int) frame[0]);
             }
+
+    @Override
+    public long firstClientId() {
+        return 1;
+    }
+
+    @Override
+    public boolean received(byte[] frame, Consumer<String> sender) {
+        received(frame);
+        return true;
+    }
+
+    @Override
+    public void unreachable(String address) {}
+
+    @Override
+    public boolean leads() {
+        return true;
+    }
+
+    @Override
+    public boolean isMasterAt(int clusterPortIndex) {
+        return leads();
+    }
+
+    @Override
+    public Client client(String remote) {
+        throw new UnsupportedOperationException(
+                "this Gateway does not override client(String), which connections of other protocols need");
+    }
+
+    @Override
+    public int disconnectClientsOf(String user) {
+        return 0;
+    }
+
+    @Override
+    public Node node() {
+        throw new UnsupportedOperationException(
+                "this Gateway does not override node(), which connections of other protocols need");
+    }
+
+    @Override
+    public boolean may(String remote, String user, String password, Command command) {
+        return true;
+    }
         });
         return process;
     }

@@ -1,0 +1,2 @@
+/** Code that several of Huck's modules share; not an API. */
+package dev.huck.common;
