@@ -104,7 +104,6 @@
     <hash4j.version>0.31.0</hash4j.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.23.0</jackson.version>
-    <japicmp.version>0.27.0</japicmp.version>
     <jedis.version>8.0.2</jedis.version>
     <!-- jffi and jnr-ffi are held, because jffi 1.4.7 lacks its module name; see their dependencies below. -->
     <jffi.version>1.3.15</jffi.version>

@@ -35,29 +35,11 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>com.github.siom79.japicmp</groupId>
-      <artifactId>japicmp</artifactId>
-      <version>${japicmp.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <!-- japicmp needs this only for XML reports. -->
-        <exclusion>
-          <groupId>org.glassfish.jaxb</groupId>
-          <artifactId>jaxb-runtime</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
 
-    <!-- Modules that export a package: ApiCompatibilityIT finds them on its class path. -->
+    <!-- The libraries of the releases' typed service. -->
     <dependency>
       <groupId>dev.huck</groupId>
       <artifactId>raft-api</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.huck</groupId>
-      <artifactId>raft-testkit</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -68,11 +50,6 @@
     <dependency>
       <groupId>dev.huck</groupId>
       <artifactId>huck-client</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.huck</groupId>
-      <artifactId>huck-metrics</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -208,62 +185,6 @@
 
   <build>
     <plugins>
-      <!-- Copies every jar that a libraries.txt names into target/lib. These versions are fixed, even when the parent pom
-           upgrades. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>released-libraries</id>
-            <phase>pre-integration-test</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <skip>${maven.test.skip}</skip>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
-              <artifactItems>
-                <artifactItem><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><version>9.7.1</version></artifactItem>
-                <artifactItem><groupId>org.ow2.asm</groupId><artifactId>asm-analysis</artifactId><version>9.7.1</version></artifactItem>
-                <artifactItem><groupId>org.ow2.asm</groupId><artifactId>asm-commons</artifactId><version>9.7.1</version></artifactItem>
-                <artifactItem><groupId>org.ow2.asm</groupId><artifactId>asm-tree</artifactId><version>9.7.1</version></artifactItem>
-                <artifactItem><groupId>org.ow2.asm</groupId><artifactId>asm-util</artifactId><version>9.7.1</version></artifactItem>
-                <artifactItem><groupId>com.badlogicgames.gdx</groupId><artifactId>gdx-jnigen-loader</artifactId><version>2.5.2</version></artifactItem>
-                <artifactItem><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>2.22.3</version></artifactItem>
-                <artifactItem><groupId>com.github.jnr</groupId><artifactId>jffi</artifactId><version>1.3.14</version><classifier>native</classifier></artifactItem>
-                <artifactItem><groupId>com.github.jnr</groupId><artifactId>jffi</artifactId><version>1.3.14</version></artifactItem>
-                <artifactItem><groupId>com.github.jnr</groupId><artifactId>jnr-a64asm</artifactId><version>1.0.0</version></artifactItem>
-                <artifactItem><groupId>com.github.jnr</groupId><artifactId>jnr-constants</artifactId><version>0.10.4</version></artifactItem>
-                <artifactItem><groupId>com.github.jnr</groupId><artifactId>jnr-ffi</artifactId><version>2.2.18</version></artifactItem>
-                <artifactItem><groupId>com.github.jnr</groupId><artifactId>jnr-x86asm</artifactId><version>1.0.2</version></artifactItem>
-                <artifactItem><groupId>org.lmdbjava</groupId><artifactId>lmdbjava</artifactId><version>0.9.3</version></artifactItem>
-                <artifactItem><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>1.6.6</version></artifactItem>
-                <artifactItem><groupId>ch.qos.logback</groupId><artifactId>logback-core</artifactId><version>1.6.6</version></artifactItem>
-                <artifactItem><groupId>party.iroiro.luajava</groupId><artifactId>lua51</artifactId><version>4.0.2</version></artifactItem>
-                <artifactItem><groupId>party.iroiro.luajava</groupId><artifactId>lua51-platform</artifactId><version>4.0.2</version><classifier>natives-desktop</classifier></artifactItem>
-                <artifactItem><groupId>party.iroiro.luajava</groupId><artifactId>luajava</artifactId><version>4.0.2</version></artifactItem>
-                <artifactItem><groupId>org.lmdbjava</groupId><artifactId>native</artifactId><version>0.9.33-5</version></artifactItem>
-                <artifactItem><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId><version>4.2.18.Final</version></artifactItem>
-                <artifactItem><groupId>io.netty</groupId><artifactId>netty-codec-base</artifactId><version>4.2.18.Final</version></artifactItem>
-                <artifactItem><groupId>io.netty</groupId><artifactId>netty-codec-compression</artifactId><version>4.2.18.Final</version></artifactItem>
-                <artifactItem><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId><version>4.2.18.Final</version></artifactItem>
-                <artifactItem><groupId>io.netty</groupId><artifactId>netty-common</artifactId><version>4.2.18.Final</version></artifactItem>
-                <artifactItem><groupId>io.netty</groupId><artifactId>netty-handler</artifactId><version>4.2.18.Final</version></artifactItem>
-                <artifactItem><groupId>io.netty</groupId><artifactId>netty-resolver</artifactId><version>4.2.18.Final</version></artifactItem>
-                <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport</artifactId><version>4.2.18.Final</version></artifactItem>
-                <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId><version>4.2.18.Final</version></artifactItem>
-                <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><version>4.2.18.Final</version><classifier>linux-aarch_64</classifier></artifactItem>
-                <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><version>4.2.18.Final</version><classifier>linux-x86_64</classifier></artifactItem>
-                <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport-native-unix-common</artifactId><version>4.2.18.Final</version></artifactItem>
-                <artifactItem><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>4.7.7</version></artifactItem>
-                <artifactItem><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>4.0.2</version></artifactItem>
-                <artifactItem><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>2.0.20</version></artifactItem>
-              </artifactItems>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>

@@ -176,27 +176,6 @@ class PopRedeliveryIT {
     }
 
     @Test
-    void unconfirmedPopIsKeptDuringAProtocolDowngradeAndRedeliveredAfterwards() throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.withStableLeader(folder)) {
-            NodeProcess node = cluster.grow(1).awaitLeader();
-            UnsentPopReplyCrashIT.redeliverAfter(node, 3_600_000);
-            assertEquals(1L, node.ask("RPUSH", "jobs", UnsentPopReplyCrashIT.JOB));
-            UnsentPopReplyCrashIT.killDuringPop(node);
-
-            node.withOption("--protocol-max", "2").start();
-            cluster.awaitConfig("protocol", 2L);
-            UnsentPopReplyCrashIT.redeliverAfter(node, 1000);
-            KeyAssertions.compactLog(node);
-            assertEquals(0L, node.askWithRetry("LLEN", "jobs"));
-            assertEquals("1", node.info("stats").get("unconfirmed_pops"));
-
-            assertEquals(0, node.terminate(), node.stderr());
-            node.withoutOption("--protocol-max").start();
-            UnsentPopReplyCrashIT.awaitJob(node);
-        }
-    }
-
-    @Test
     void everyNodeConfirmsThePopsThatItsClientsReceived() throws Exception {
         NodeProcess leader = SharedTestCluster.reset(shared);
         UnsentPopReplyCrashIT.redeliverAfter(leader, 3_600_000);

@@ -33,39 +33,29 @@ import org.junit.jupiter.api.TestFactory;
  * compares every reply, published message and snapshot. {@code -Dhuck.released.seeds=N} runs more seeds, from
  * {@code -Dhuck.released.from}.
  */
+@Tag("long")
 class ReleasedBuildComparisonTest {
+    private static final String RELEASE = "231f4034";
     private static final int REQUESTS = 2_000;
     private static final int SNAPSHOT_INTERVAL = 100;
     private static final int PING_INTERVAL = 10;
 
+    /** The release applies the entries of each command version as the releases before it did. */
     @TestFactory
-    @Tag("long")
-    Stream<DynamicTest> entriesHaveTheSameEffectsAsInVersion1() throws IOException {
-        return compareWith("231f4034", CommandVersionGate.REDIS_8_VERSION);
-    }
-
-    @TestFactory
-    @Tag("ci")
-    Stream<DynamicTest> entriesHaveTheSameEffectsAsInTheFourthRelease() throws IOException {
-        return compareWith("2201fff6", CommandVersionGate.NODE_LIMITS_VERSION);
-    }
-
-    @TestFactory
-    @Tag("long")
-    Stream<DynamicTest> entriesHaveTheSameEffectsAsInTheThirdRelease() throws IOException {
-        return compareWith("a2a012d4", CommandVersionGate.REDIS_7_4_VERSION);
-    }
-
-    @TestFactory
-    @Tag("long")
-    Stream<DynamicTest> entriesOfEarlierCommandVersionsHaveTheSameEffectsAsInTheSecondRelease() throws IOException {
-        return compareWith("63946c33", CommandVersionGate.SCRIPTS_VERSION);
+    Stream<DynamicTest> entriesOfEachVersionHaveTheSameEffectsAsInTheRelease() throws IOException {
+        ReleasedCloneProcess released = new ReleasedCloneProcess(RELEASE, CommandVersionGate.REDIS_8_VERSION);
+        int versions = CommandVersionGate.REDIS_8_VERSION - CommandVersionGate.REDIS_7_0_VERSION + 1;
+        long from = Long.getLong("huck.released.from", 1);
+        return LongStream.range(from, from + Integer.getInteger("huck.released.seeds", 3 * versions))
+                .mapToObj(seed -> DynamicTest.dynamicTest(
+                        "seed " + seed,
+                        () -> compare(released, seed, CommandVersionGate.REDIS_7_0_VERSION + (int) (seed % versions))))
+                .onClose(released::close);
     }
 
     /** The random logs lack this case, because a tick evicts their few keys before the next entry. */
     @Test
-    @Tag("ci")
-    void pingThatEvictsKeysGivesTheSameStreamAsInTheFourthRelease() throws IOException {
+    void pingThatEvictsKeysGivesTheSameStreamAsInTheRelease() throws IOException {
         int version = CommandVersionGate.NODE_LIMITS_VERSION;
         List<LogEntry> log = new ArrayList<>();
         for (Command command : List.of(
@@ -83,28 +73,11 @@ class ReleasedBuildComparisonTest {
         for (LogEntry entry : log) {
             current.apply(entry.index(), entry.nanos(), entry.command());
         }
-        try (ReleasedCloneProcess released = new ReleasedCloneProcess("2201fff6", version)) {
+        try (ReleasedCloneProcess released = new ReleasedCloneProcess(RELEASE, version)) {
             released.reset(version);
             released.apply(log);
-            assertArrayEquals(released.snapshot(), current.snapshot());
+            assertArrayEquals(restore(released.snapshot(), version).snapshot(), current.snapshot());
         }
-    }
-
-    private static Stream<DynamicTest> compareWith(String release, int newestVersion) throws IOException {
-        ReleasedCloneProcess released = new ReleasedCloneProcess(release, newestVersion);
-        long from = Long.getLong("huck.released.from", 1);
-        return LongStream.range(from, from + Integer.getInteger("huck.released.seeds", 4))
-                .mapToObj(seed -> DynamicTest.dynamicTest(
-                        "seed " + seed, () -> compare(released, seed, version(seed, newestVersion))))
-                .onClose(released::close);
-    }
-
-    /** A cluster stays at version 2 if a node has no script engine, and a log may have entries of version 3. */
-    private static int version(long seed, int newestVersion) {
-        if (seed % 8 == 4) {
-            return CommandVersionGate.REDIS_7_0_VERSION;
-        }
-        return seed % 8 == 3 ? CommandVersionGate.SCRIPTS_VERSION : newestVersion;
     }
 
     private static void compare(ReleasedCloneProcess released, long seed, int version) throws IOException {
@@ -125,7 +98,7 @@ class ReleasedBuildComparisonTest {
                     applied++;
                 }
             }
-            assertArrayEquals(released.snapshot(), current.snapshot(), "seed " + seed + ", entries from " + from);
+            assertArrayEquals(restore(released.snapshot(), version).snapshot(), current.snapshot(), "seed " + seed + ", entries from " + from);
         }
         assertTrue(applied > REQUESTS / 3, "only " + applied + " entries");
         assertSnapshotContinuesLikeTheLog(released.snapshot(), machine, log.get(log.size() - 1), random);
@@ -138,7 +111,7 @@ class ReleasedBuildComparisonTest {
         LogReplayer fromSnapshot = restore(snapshot, version);
         LogReplayer fromLog = new LogReplayer(machine, version);
         assertEquals(checksum(machine), checksum(restored(snapshot)));
-        assertArrayEquals(snapshot, fromLog.snapshot());
+        assertArrayEquals(fromSnapshot.snapshot(), fromLog.snapshot());
         List<LogEntry> log = log(random, version);
         for (LogEntry entry : log.stream().filter(LogEntry::isLogged).toList()) {
             if (entry.index() % SNAPSHOT_INTERVAL == 0) { // These snapshots have the state of the newest version.

@@ -1,5 +1,8 @@
 package dev.huck.example.clone;
 
+import java.util.stream.Stream;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import java.util.spi.ToolProvider;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.huck.harness.RepositoryPaths;
@@ -10,7 +13,6 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,19 +37,35 @@ final class ReleasedCloneProcess implements AutoCloseable {
 
     /** Starts the release that has the given folder in {@code testing/released}, and the given command version. */
     ReleasedCloneProcess(String release, int newestVersion) throws IOException {
-        List<String> classPath = new ArrayList<>();
-        Path committed = RepositoryPaths.resolve("testing/released/" + release + "/jars");
-        Path built = RepositoryPaths.resolve("testing/released/target/" + release + "/jars");
-        if (!Files.exists(committed) && !Files.exists(built)) {
-            throw new AssertionError("first run testing/released/build-jars " + release);
+        Path built = RepositoryPaths.resolve("testing/released/target/" + release);
+        if (!Files.exists(built)) {
+            throw new AssertionError("first run testing/released/build-release " + release);
         }
-        try (DirectoryStream<Path> jars = Files.newDirectoryStream(
-                Files.exists(committed) ? committed : built, "{example-clone,raft-api,script-lua}*.jar")) {
+        // The other process runs the release's version of this class, because the API has changed.
+        Path classes = Files.createDirectories(built.resolve("test-classes"));
+        List<String> classPath = new ArrayList<>(List.of(classes.toString()));
+        try (Stream<Path> jars = Files.list(built.resolve("jars"))) {
             jars.forEach(jar -> classPath.add(jar.toString()));
         }
-        // These paths supply this class and the libraries.
         classPath.add(System.getProperty("java.class.path"));
         classPath.add(System.getProperty("jdk.module.path", ""));
+        Path sources = built.resolve("source/example-clone/src/test/java");
+        String source = getClass().getName().replace('.', '/') + ".java";
+        int status = ToolProvider.findFirst("javac")
+                .orElseThrow()
+                .run(
+                        System.out,
+                        System.err,
+                        "-proc:none",
+                        "-Xprefer:source",
+                        "-cp",
+                        String.join(File.pathSeparator, classPath),
+                        "-sourcepath",
+                        sources.toString(),
+                        "-d",
+                        classes.toString(),
+                        sources.resolve(source).toString());
+        assertEquals(0, status);
         process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",

@@ -47,13 +47,13 @@ class WrongClockTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 0", "2, 0", "0, 5"})
+    @CsvSource({"0, 0", "2, 0", "0, 6"})
     void oneWrongClockChangesNothingAndIsNamed(int shards, int protocolMax) throws Exception {
         // A cluster that a held node creates has only the first release's commands, and so no expiry.
         try (TestCluster cluster =
                 start(3, options -> options.shards(shards).protocolMax(clocks.size() == 1 ? 0 : protocolMax))) {
             assertEquals(
-                    protocolMax == 5, cluster.node(0).status().configuration().protocol() == 5);
+                    protocolMax == 6, cluster.node(0).status().configuration().protocol() == 6);
             cluster.send("SET", "old", "v", "EX", 600);
             int wrong = cluster.leader();
             for (Duration error : List.of(YEARS, YEARS.negated())) {

@@ -173,16 +173,14 @@ class FeedTest {
     }
 
     @Test
-    void badArgumentsMissingRightsAndAnOldProtocolAreRefused() throws InterruptedException {
+    void badArgumentsAndMissingRightsAreRefused() throws InterruptedException {
         cluster = TestCluster.of(1, NumberEmitter::machine)
-                .options(options -> options.protocolMax(5))
                 .start();
         Feed<byte[]> feed = cluster.client().feed();
         assertRefused("a position is", () -> feed.read(-1, 1, Duration.ZERO));
         assertRefused("at least 1", () -> feed.read(0, 0, Duration.ZERO));
         assertRefused("name must have", () -> feed.commit("", 0));
         assertRefused("number of bytes", () -> feed.retain(Long.MAX_VALUE));
-        assertRefused("upgrade all nodes", () -> feed.commit("relay", 0));
         cluster.send("acl", "setuser", "shop", "on", ">secret", "~shop:*", "+@all")
                 .orThrow();
         try (HuckClient shop =

@@ -7,7 +7,6 @@ import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.Result;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -83,21 +82,6 @@ class ServiceFeaturesClusterTest {
                                 .map(event -> ((Till.Paid) event.value()).user())
                                 .toList());
             }
-        }
-    }
-
-    @Test
-    void keyIsNotLoggedWhileReleasedBuildsMayBeMembers() {
-        try (TestCluster cluster = TestCluster.of(1, () -> Alarms.machine(false))
-                        .options(options -> options.protocolMax(5))
-                        .start();
-                Client client = cluster.node(0).client()) {
-            assertEquals(0, cluster.as(Alarms.class).rings("a"));
-            Result refusal = client.send("huck.once", "key", "ring", "a")
-                    .toCompletableFuture()
-                    .join();
-            assertReply("ERR idempotency keys work once", ((Result.Error) refusal).message());
-            assertEquals(0, client.lastIndex());
         }
     }
 

@@ -1506,7 +1506,10 @@ public final class Options {
             check(maxSessions >= 1, "maxSessions must be at least 1");
             check(sessionReplyBytes >= 0, "sessionReplyBytes must not be negative");
             check(sessionTotalBytes >= 0, "sessionTotalBytes must not be negative");
-            check(protocolMax >= 0, "protocolMax must be a protocol version, or 0 for the newest");
+            check(
+                    protocolMax == 0 || protocolMax >= 6,
+                    "protocolMax must be 6, the protocol of Huck 1.0, or higher; a cluster with an older protocol must stop"
+                            + " all its nodes before the upgrade, or upgrade to 1.0.0 first");
             check(
                     restore == null || expect > 0 || (join == null && !learner && discover == null),
                     "restore creates a new cluster, so it can't be combined with join, discover or learner, unless all"

@@ -1,5 +1,6 @@
 package dev.huck.released;
 
+import org.junit.jupiter.params.provider.EnumSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -14,26 +15,19 @@ import dev.huck.harness.StateComparisons;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Upgrades the nodes of a released coordinator one by one, while two sessions pass a lock back and forth. */
 @Tag("long")
 class CoordinatorRollingUpgradeIT {
-    static Stream<Arguments> clusters() {
-        return RecordedReleaseFiles.withCoordinator().stream()
-                .flatMap(release -> Stream.of(Engine.values()).map(engine -> Arguments.of(release, engine)));
-    }
 
     @ParameterizedTest
-    @MethodSource("clusters")
-    void holdersWaitersAndTokensSurviveEachStep(RecordedReleaseFiles release, Engine engine, @TempDir Path folder)
+    @EnumSource
+    void holdersWaitersAndTokensSurviveEachStep(Engine engine, @TempDir Path folder)
             throws Exception {
-        List<String> released = release.coordinatorCommand(engine);
+        List<String> released = RecordedReleaseFiles.newest().coordinatorCommand(engine);
         try (ClusterProcesses cluster = engine.cluster(folder).launcher("coordinator")) {
             NodeProcess first =
                     cluster.prepare(cluster.options()).program(released).start();
@@ -44,7 +38,7 @@ class CoordinatorRollingUpgradeIT {
                         .start();
                 cluster.awaitVoters(voters);
             }
-            SampleData.COORDINATOR.writeWithSnapshots(cluster.nodes(), Layout.ONE_GROUP, release);
+            SampleData.COORDINATOR.writeWithSnapshots(cluster.nodes(), Layout.ONE_GROUP);
             ContendedLock lock = new ContendedLock(first);
             first.askWithRetry("BLOB", "PUT", "/registered", "address", "SESSION", lock.session(0));
 
@@ -52,7 +46,7 @@ class CoordinatorRollingUpgradeIT {
                 assertEquals(0, upgraded.terminate(), upgraded.stderr());
                 upgraded.useCurrentBuild().start();
                 cluster.awaitCaughtUp();
-                SampleData.COORDINATOR.write(upgraded, Layout.ONE_GROUP, "at" + upgraded.port(), release.isNewest());
+                SampleData.COORDINATOR.write(upgraded, Layout.ONE_GROUP, "at" + upgraded.port());
                 for (NodeProcess leader : cluster.nodes()) {
                     RollingUpgradeIT.transferLeadership(cluster, leader);
                     lock.passToWaiter(cluster.others(leader).get(0));

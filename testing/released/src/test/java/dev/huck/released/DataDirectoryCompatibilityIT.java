@@ -65,22 +65,6 @@ class DataDirectoryCompatibilityIT {
         open(release, name);
     }
 
-    @ParameterizedTest
-    @MethodSource("dev.huck.released.RecordedReleaseFiles#withCommittedJars")
-    @Tag("long")
-    void releasedProgramAndPlugInsRunOnTheCurrentEngine(RecordedReleaseFiles release) throws Exception {
-        try (NodeProcess node =
-                RecordedReplies.node(folder, Ports.free()).program(release.cloneCommandOnCurrentEngine())) {
-            if (release.has("data/clone-segment.zip")) {
-                release.unpack("clone-segment", node.data());
-                compareReplies(release, "clone-segment", node);
-            } else {
-                assertEquals("OK", node.start().askWithRetry("SET", "greeting", "hello"));
-                assertEquals("hello", node.ask("GET", "greeting"));
-            }
-        }
-    }
-
     /** Opens or restores the named data with the launcher that the name begins with. */
     private void open(RecordedReleaseFiles release, String name) throws Exception {
         NodeProcess node = RecordedReplies.node(folder, name.equals(RATIS) ? RecordedReplies.PORT : Ports.free())

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.huck.harness.Await;
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.Engine;
-import dev.huck.harness.Layout;
 import dev.huck.harness.NodeProcess;
 import dev.huck.harness.RespTestClient;
 import dev.huck.harness.StateComparisons;
@@ -26,8 +25,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -44,7 +41,6 @@ class HeldRollingUpgradeIT {
 
     private String program = "";
     private String protocol = "";
-    private boolean hasSegmentLog;
     private List<String> released = List.of();
     private @Nullable Object machineVersion;
 
@@ -56,22 +52,14 @@ class HeldRollingUpgradeIT {
     /** The configuration file with {@code hold-version}; null if the nodes get {@code --protocol-max}. */
     private @Nullable Path holdFile;
 
-    static Stream<Arguments> programs() {
-        return Stream.concat(
-                RecordedReleaseFiles.all().stream().map(release -> Arguments.of(release, "clone")),
-                RecordedReleaseFiles.withCoordinator().stream().map(release -> Arguments.of(release, COORDINATOR)));
-    }
-
     @ParameterizedTest
-    @MethodSource("programs")
-    void heldClusterDoesAllThatTheReleaseCouldAndGoesBack(RecordedReleaseFiles release, String launcher)
-            throws Exception {
+    @ValueSource(strings = {"clone", COORDINATOR})
+    void heldClusterDoesAllThatTheReleaseCouldAndGoesBack(String launcher) throws Exception {
+        RecordedReleaseFiles release = RecordedReleaseFiles.newest();
         program = launcher;
         protocol = release.property("protocol");
-        hasSegmentLog = release.has("data/clone-segment.zip");
         released = program.equals(COORDINATOR) ? release.coordinatorCommand(Engine.HUCK) : release.cloneCommand();
-        boolean hasGroups = release.supports(Layout.SHARDS, Engine.HUCK);
-        boolean hasShard = hasGroups && !program.equals(COORDINATOR);
+        boolean hasShard = !program.equals(COORDINATOR);
         Path backup;
         try (ClusterProcesses cluster = cluster("held", hasShard ? new String[] {"--shards", "1"} : new String[0])) {
             NodeProcess a = prepare(cluster, "a").program(released).start();
@@ -83,9 +71,7 @@ class HeldRollingUpgradeIT {
             if (hasShard) {
                 groups.add("shard-0");
             }
-            if (hasGroups) {
-                create(a, "old");
-            }
+            create(a, "old");
             for (NodeProcess node : List.of(a, b)) {
                 assertEquals(0, node.terminate(), node.stderr());
                 hold(node.useCurrentBuild()).start();
@@ -96,9 +82,7 @@ class HeldRollingUpgradeIT {
 
             NodeProcess c = prepare(cluster, "c").withOption("-j", a.address()).start();
             cluster.awaitVoters(3);
-            if (hasGroups) {
-                create(c, "new");
-            }
+            create(c, "new");
             place(a, "c");
             assertHeld(c);
 
@@ -138,12 +122,10 @@ class HeldRollingUpgradeIT {
             StateComparisons.assertNoAlarm(cluster);
         }
 
-        String source = (hasGroups ? backup : backup.resolve("default.backup")).toString();
-        if (release.has("data/clone-backup.bin")) {
+        String source = backup.toString();
             try (ClusterProcesses cluster = cluster("restored by the release")) {
                 assertHasLastWrite(prepare(cluster, "a").program(released).start("--restore", source));
             }
-        }
         try (ClusterProcesses cluster = cluster("restored")) {
             NodeProcess a = hold(prepare(cluster, "a")).start("--restore", source);
             assertHasLastWrite(a);
@@ -166,7 +148,7 @@ class HeldRollingUpgradeIT {
     @ValueSource(strings = {"clone", COORDINATOR})
     void clusterThatHoldsTheVersionGoesBackOrIsRaisedByOneCommand(String launcher) throws Exception {
         holdFile = Files.writeString(folder.resolve("hold.conf"), "hold-version yes\n");
-        heldClusterDoesAllThatTheReleaseCouldAndGoesBack(RecordedReleaseFiles.newest(), launcher);
+        heldClusterDoesAllThatTheReleaseCouldAndGoesBack(launcher);
     }
 
     private void upgradeAndRaise(ClusterProcesses cluster, NodeProcess a, NodeProcess b) throws Exception {
@@ -195,7 +177,7 @@ class HeldRollingUpgradeIT {
 
     private NodeProcess prepare(ClusterProcesses cluster, String id) throws Exception {
         NodeProcess node = cluster.prepare(cluster.options()).withOption("--id", id);
-        return hasSegmentLog ? node : node.withOption("--backend", "lmdb");
+        return node;
     }
 
     private NodeProcess hold(NodeProcess node) {

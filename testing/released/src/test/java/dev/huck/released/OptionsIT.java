@@ -82,9 +82,12 @@ class OptionsIT {
         Map<String, String> variables = Map.of();
         if (program.startsWith("huck-server_")) {
             Path jars = Files.createDirectory(folder.resolve("jars"));
-            Files.copy(
-                    RecordedReleaseFiles.newestWithCommittedJars().folder().resolve("jars/example-timeseries.jar"),
-                    jars.resolve("machine.jar"));
+            try (Stream<Path> built = Files.list(RepositoryPaths.resolve("examples/timeseries/target/app/lib"))) {
+                Path jar = built.filter(each -> each.toString().contains("example-timeseries"))
+                        .findFirst()
+                        .orElseThrow();
+                Files.copy(jar, jars.resolve("machine.jar"));
+            }
             variables = Map.of("HUCK_JARS", jars.toString());
         }
         return new BackgroundProgram(folder, variables, words.toArray()).assertExits(0, "--");

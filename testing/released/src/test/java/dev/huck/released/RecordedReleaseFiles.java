@@ -1,7 +1,6 @@
 package dev.huck.released;
 
 import dev.huck.harness.Engine;
-import dev.huck.harness.Layout;
 import dev.huck.harness.NodeProcess;
 import dev.huck.harness.RepositoryPaths;
 import java.io.File;
@@ -22,7 +21,6 @@ import java.util.zip.ZipInputStream;
 /** The folder with the recorded files of one release. {@code testing/released/README.md} describes the files. */
 record RecordedReleaseFiles(Path folder) {
     private static final String CLONE = "dev.huck.example.clone.Clone";
-    static final String RATIS_JAR = "engines/engine-ratis.jar";
 
     /** Returns all releases, oldest first. */
     static List<RecordedReleaseFiles> all() {
@@ -36,22 +34,6 @@ record RecordedReleaseFiles(Path folder) {
     /** Returns the releases that have a file, oldest first. */
     static List<RecordedReleaseFiles> having(String file) {
         return all().stream().filter(release -> release.has(file)).toList();
-    }
-
-    /** Returns the releases whose jars are committed, oldest first. */
-    static List<RecordedReleaseFiles> withCommittedJars() {
-        return having("jars");
-    }
-
-    static RecordedReleaseFiles newestWithCommittedJars() {
-        return withCommittedJars().get(withCommittedJars().size() - 1);
-    }
-
-    /** Returns the releases whose coordinator can be started, oldest first. */
-    static List<RecordedReleaseFiles> withCoordinator() {
-        return all().stream()
-                .filter(release -> release.has("programs/coordination.jar") || !release.has("jars"))
-                .toList();
     }
 
     static RecordedReleaseFiles first() {
@@ -71,14 +53,6 @@ record RecordedReleaseFiles(Path folder) {
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .map(Path::of)
                 .toList();
-    }
-
-    static Path currentJar(String artifactId) {
-        return currentClassPath().stream()
-                .filter(jar -> jar.getFileName().toString().matches(artifactId + "-\\d.*\\.jar"))
-                .findFirst()
-                .orElseThrow(
-                        () -> new AssertionError("add a dependency on " + artifactId + " to testing/released/pom.xml"));
     }
 
     /** A file's name without its extension. */
@@ -133,90 +107,40 @@ record RecordedReleaseFiles(Path folder) {
     }
 
     /** Returns the command line that starts this release's clone. */
-    List<String> cloneCommand() throws IOException {
-        return javaCommand(classPath(), CLONE);
+    List<String> cloneCommand() {
+        return cloneCommand(Engine.HUCK);
     }
 
     /** Like {@link #cloneCommand()}, with the jars of an engine. */
-    List<String> cloneCommand(Engine engine) throws IOException {
-        return javaCommand(withEngine(classPath(), engine), CLONE);
+    List<String> cloneCommand(Engine engine) {
+        return javaCommand(jars("jars", engine), CLONE);
     }
 
     /** Returns the command line that starts this release's coordinator. */
-    List<String> coordinatorCommand(Engine engine) throws IOException {
-        List<Path> jars = withEngine(classPath(), engine);
-        jars.removeIf(jar -> baseName(jar).startsWith("example-"));
-        jars.add(build().resolve("programs/coordination.jar"));
-        jars.add(RepositoryPaths.resolve("testing/released/target/lib/pcollections-4.0.2.jar"));
-        return javaCommand(jars, "dev.huck.coordination.Coordinator");
+    List<String> coordinatorCommand(Engine engine) {
+        return javaCommand(jars("coordinator", engine), "dev.huck.coordination.Coordinator");
     }
 
-    /** Whether this release can run a cluster with that layout and engine. */
-    boolean supports(Layout layout, Engine engine) {
-        return (layout == Layout.ONE_GROUP || has("data/clone-shards.zip"))
-                && (engine == Engine.HUCK || has("data/clone-ratis.zip"));
-    }
-
-    /** Adds this release's jar of an engine to a class path, and the libraries of that engine. */
-    List<Path> withEngine(List<Path> classPath, Engine engine) {
-        List<Path> jars = new ArrayList<>(classPath);
+    /** Returns the jars of a program that {@code build-release} has built, with those of an engine. */
+    List<Path> jars(String program, Engine engine) {
+        List<Path> jars = new ArrayList<>(list(build().resolve(program)));
         if (engine == Engine.RATIS) {
-            jars.add(build().resolve(RATIS_JAR));
-            jars.addAll(ratisLibraries());
+            jars.addAll(list(build().resolve("ratis")));
         }
         return jars;
     }
 
-    /** Returns the jars of Apache Ratis. All releases have the version that the current build has. */
+    /** Returns the jars of Apache Ratis. */
     static List<Path> ratisLibraries() {
         return list(RepositoryPaths.resolve("plugins/engine-ratis/target/app/lib")).stream()
                 .filter(jar -> baseName(jar).startsWith("ratis-"))
                 .toList();
     }
 
-    /**
-     * Returns the command line that starts this release's clone, log store and transport on the current API and engine.
-     */
-    List<String> cloneCommandOnCurrentEngine() throws IOException {
-        return javaCommand(classPathOnCurrentEngine(), CLONE);
-    }
-
-    /** Returns this release's jars, and the libraries of its clone. */
-    List<Path> classPath() throws IOException {
-        return classPath(List.of());
-    }
-
-    /** Like {@link #classPath()}, with the current API and engine. */
-    List<Path> classPathOnCurrentEngine() throws IOException {
-        return classPath(List.of("raft-api", "raft-runtime", "raft-core"));
-    }
-
-    private List<Path> classPath(List<String> currentArtifacts) throws IOException {
-        List<Path> jars = new ArrayList<>();
-        for (String artifactId : currentArtifacts) {
-            jars.add(currentJar(artifactId));
-        }
-        for (Path jar : list(build().resolve("jars"))) {
-            String artifactId = baseName(jar);
-            if (!artifactId.equals("raft-testkit") && !currentArtifacts.contains(artifactId)) {
-                jars.add(jar);
-            }
-        }
-        for (String library : has("libraries.txt") ? lines("libraries.txt") : List.<String>of()) {
-            Path jar = RepositoryPaths.resolve("testing/released/target/lib").resolve(library);
-            if (!Files.exists(jar)) {
-                throw new AssertionError("add " + library + " to the artifactItems of testing/released/pom.xml");
-            }
-            jars.add(jar);
-        }
-        return jars;
-    }
-
-    /** Returns the folder with this release's jars, which are committed, or built from git. */
     private Path build() {
-        Path built = has("jars") ? folder : folder.resolveSibling("target").resolve(toString());
+        Path built = folder.resolveSibling("target").resolve(toString());
         if (!Files.exists(built)) {
-            throw new AssertionError("first run testing/released/build-jars " + this);
+            throw new AssertionError("first run testing/released/build-release " + this);
         }
         return built;
     }

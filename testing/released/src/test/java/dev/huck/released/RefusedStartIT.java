@@ -54,7 +54,7 @@ class RefusedStartIT {
     @Tag("long")
     Stream<DynamicTest> recordsOfOlderReleasesAreChecked() {
         return RecordedReleaseFiles.olderThanNewest().stream()
-                .filter(release -> release.has("programs/orders-other-outcome.jar"))
+                .filter(release -> release.property("complete-until") != null)
                 .flatMap(this::cases);
     }
 

@@ -1,5 +1,6 @@
 package dev.huck.released;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.harness.Await;
@@ -14,13 +15,11 @@ import dev.huck.harness.StateComparisons;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -33,27 +32,11 @@ class RollingUpgradeIT {
     @TempDir
     Path folder;
 
-    /** Returns every release with each layout and engine that it has, except for the case that runs one tier earlier. */
-    static Stream<Arguments> otherCases() {
-        return RecordedReleaseFiles.all().stream()
-                .flatMap(release -> Stream.of(Engine.values()).flatMap(engine -> Stream.of(Layout.values())
-                        .filter(layout -> release.supports(layout, engine))
-                        .filter(layout -> !release.equals(RecordedReleaseFiles.newestWithCommittedJars())
-                                || layout != Layout.ONE_GROUP
-                                || engine != Engine.HUCK)
-                        .map(layout -> Arguments.of(release, layout, engine))));
-    }
-
-    @Test
-    @Tag("ci")
-    void rollingUpgradeFromNewestCommittedJarsLosesNoWrite() throws Exception {
-        rollingUpgradeLosesNoWrite(RecordedReleaseFiles.newestWithCommittedJars(), Layout.ONE_GROUP, Engine.HUCK);
-    }
-
     @ParameterizedTest
-    @MethodSource("otherCases")
+    @MethodSource(Layout.ON_BOTH_ENGINES)
     @Tag("long")
-    void rollingUpgradeLosesNoWrite(RecordedReleaseFiles release, Layout layout, Engine engine) throws Exception {
+    void rollingUpgradeLosesNoWrite(Layout layout, Engine engine) throws Exception {
+        RecordedReleaseFiles release = RecordedReleaseFiles.newest();
         try (ClusterProcesses cluster = layout.cluster(engine, folder)) {
             List<String> released = release.cloneCommand(engine);
             NodeProcess first =
@@ -66,7 +49,7 @@ class RollingUpgradeIT {
                 cluster.awaitVoters(voters);
             }
             layout.awaitGroups(cluster);
-            SampleData.CLONE.writeWithSnapshots(cluster.nodes(), layout, release);
+            SampleData.CLONE.writeWithSnapshots(cluster.nodes(), layout);
             try (BackgroundKeyWriter writer = new BackgroundKeyWriter("live:", cluster::nodes, layout)) {
                 writer.awaitAcknowledgedSince(System.nanoTime());
                 String protocol = release.property("protocol");
@@ -77,7 +60,7 @@ class RollingUpgradeIT {
                     assertEquals(protocol, String.valueOf(config(first, group, "protocol")), group);
                 }
                 restart(cluster, first.program(released).withoutOption("--protocol-max"), writer);
-                SampleData.CLONE.write(first, layout, "mixed", release.isNewest());
+                SampleData.CLONE.write(first, layout, "mixed");
                 restart(cluster, first.useCurrentBuild(), writer);
                 for (NodeProcess node : cluster.others(first)) {
                     restart(cluster, node.withoutOption("--protocol-max"), writer);
@@ -85,9 +68,38 @@ class RollingUpgradeIT {
                 awaitNewestVersions(first, layout);
                 writer.stop();
                 KeyAssertions.assertHasKeys(cluster.awaitLeader(), writer);
-                SampleData.CLONE.write(first, layout, "upgraded", true);
+                SampleData.CLONE.write(first, layout, "upgraded");
                 StateComparisons.assertNoAlarm(cluster);
             }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void clusterWithAnOlderProtocolIsRefusedNodeByNodeAndUpgradedAsAWhole() throws Exception {
+        try (ClusterProcesses cluster = new ClusterProcesses(folder)) {
+            List<String> released = RecordedReleaseFiles.newest().cloneCommand();
+            cluster.customizeWith(node -> node.program(released).withOption("--protocol-max", "5"));
+            NodeProcess leader = cluster.grow(3).awaitLeader();
+            assertEquals("OK", leader.askWithRetry("SET", "key", "value"));
+
+            NodeProcess first = cluster.others(leader).get(0);
+            assertEquals(0, first.terminate(), first.stderr());
+            first.useCurrentBuild().launch();
+            assertEquals(2, first.awaitExit(), first.stderr());
+            assertTrue(first.stderr().contains("upgrade to 1.0.0 first"), first.stderr());
+            first.withoutOption("--protocol-max").launch();
+            Await.until("the new node's advice", () -> first.stderr().contains("stop all nodes before you upgrade"));
+            assertEquals("OK", leader.askWithRetry("SET", "other", "value"));
+
+            for (NodeProcess node : cluster.nodes()) {
+                node.terminate();
+            }
+            for (NodeProcess node : cluster.nodes()) {
+                node.useCurrentBuild().withoutOption("--protocol-max").start();
+            }
+            awaitNewestVersions(first, Layout.ONE_GROUP);
+            assertEquals(List.of("value", "value"), first.askWithRetry("MGET", "key", "other"));
         }
     }
 
@@ -124,9 +136,7 @@ class RollingUpgradeIT {
         writer.awaitAcknowledgedSince(System.nanoTime());
         node.start();
         cluster.awaitCaughtUp();
-        // A release without groups answers with ERR.
-        Await.until("the replicas of " + node.address(), () -> String.valueOf(node.ask("RAFT", "READY", "GROUPS"))
-                .matches("OK|.*\\bERR .*"));
+        Await.until("the replicas of " + node.address(), () -> "OK".equals(node.ask("RAFT", "READY", "GROUPS")));
         transferLeadership(cluster, node);
         writer.awaitAcknowledgedSince(System.nanoTime());
     }

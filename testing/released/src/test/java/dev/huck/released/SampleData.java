@@ -79,9 +79,9 @@ enum SampleData {
      * Writes three rounds, and has the nodes take snapshots at different points. After a restart, they therefore hold the same
      * data from the release's snapshot and from a replay of its log.
      */
-    void writeWithSnapshots(List<NodeProcess> nodes, Layout layout, RecordedReleaseFiles release) throws IOException {
+    void writeWithSnapshots(List<NodeProcess> nodes, Layout layout) throws IOException {
         for (int round = 0; round < nodes.size(); round++) {
-            write(nodes.get(round), layout, "round" + round, release.isNewest());
+            write(nodes.get(round), layout, "round" + round);
             if (round == 0) {
                 continue;
             }
@@ -96,8 +96,7 @@ enum SampleData {
         }
     }
 
-    /** @param hasAllCommands false if the cluster may refuse commands, because a node or a version is too old */
-    void write(NodeProcess node, Layout layout, String name, boolean hasAllCommands) throws IOException {
+    void write(NodeProcess node, Layout layout, String name) throws IOException {
         Map<String, String> placeholders = Map.of(
                 "LONG", "x".repeat(100),
                 "SESSION-ID", new UUID(0, name.hashCode()).toString(),
@@ -111,8 +110,7 @@ enum SampleData {
                         client.pipelineWithRetry(List.<Object[]>of(words)).get(0);
                 // A repeated command may find that its first attempt has created something.
                 assertFalse(
-                        hasAllCommands
-                                && reply instanceof RespTestClient.ErrorReply error
+                        reply instanceof RespTestClient.ErrorReply error
                                 && !error.message().matches("(?i).*exists.*"),
                         line + ": " + reply);
             }

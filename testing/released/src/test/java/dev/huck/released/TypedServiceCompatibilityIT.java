@@ -49,14 +49,9 @@ class TypedServiceCompatibilityIT {
         return RecordedReleaseFiles.having("data/orders-1.zip");
     }
 
-    static List<RecordedReleaseFiles> releasesWithCommittedJars() {
-        return RecordedReleaseFiles.having("programs/orders-1.jar");
-    }
-
     static Stream<Arguments> clusters() {
-        return releases().stream().flatMap(release -> Stream.of(Engine.values())
-                .flatMap(engine -> Stream.of(Layout.ONE_GROUP, Layout.OWN_GROUP)
-                        .map(layout -> Arguments.of(release, layout, engine))));
+        return Stream.of(Engine.values()).flatMap(engine -> Stream.of(Layout.ONE_GROUP, Layout.OWN_GROUP)
+                .map(layout -> Arguments.of(RecordedReleaseFiles.newest(), layout, engine)));
     }
 
     @TestFactory
@@ -117,20 +112,6 @@ class TypedServiceCompatibilityIT {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("releasesWithCommittedJars")
-    @Tag("long")
-    void releasedLibrariesAndClientRunOnTheCurrentEngine(RecordedReleaseFiles release) throws Exception {
-        List<Path> libraries = withJsonAndClientLibraries(release.classPathOnCurrentEngine());
-        try (NodeProcess node = node(command(release, "2", libraries, MAIN_CLASS))) {
-            open(release, "orders-upgraded", node);
-        }
-        try (NodeProcess node = node(onCurrentBuild(release, "1"))) {
-            open(release, "orders-1", node);
-            assertCustomerOutput(release, "1", node, withJsonAndClientLibraries(release.classPath()));
-        }
-    }
-
     /**
      * Huck and the service are upgraded in one step, so the released and the current build apply the same entries. A further group
      * is created while the builds are mixed. A typed service has no shards.
@@ -142,7 +123,7 @@ class TypedServiceCompatibilityIT {
             throws Exception {
         // With low consistency, each node answers a read from the data that it has computed itself.
         try (ClusterProcesses cluster = layout.cluster(engine, folder, "--consistency", "low")) {
-            List<Path> libraries = release.withEngine(withJsonAndClientLibraries(release.classPath()), engine);
+            List<Path> libraries = withClientLibraries(release.jars("service", engine));
             List<String> released = command(release, "1", libraries, MAIN_CLASS);
             List<Path> currentLibraries = new ArrayList<>(RecordedReleaseFiles.currentClassPath());
             currentLibraries.addAll(RecordedReleaseFiles.ratisLibraries());
@@ -265,8 +246,7 @@ class TypedServiceCompatibilityIT {
     private static List<String> command(
             RecordedReleaseFiles release, String variant, List<Path> libraries, String mainClass) throws IOException {
         List<Path> jars = new ArrayList<>(libraries);
-        String jar = "programs/orders-" + variant + ".jar";
-        jars.add(release.has(jar) ? release.folder().resolve(jar) : compile(release, variant, libraries));
+        jars.add(compile(release, variant, libraries));
         return RecordedReleaseFiles.javaCommand(jars, mainClass);
     }
 
@@ -294,12 +274,12 @@ class TypedServiceCompatibilityIT {
         return program;
     }
 
-    /** A release's {@code libraries.txt} lists only the clone's libraries, so the others come from the current build. */
-    private static List<Path> withJsonAndClientLibraries(List<Path> released) {
+    /** The libraries of the release's client come from the current build. */
+    private static List<Path> withClientLibraries(List<Path> released) {
         List<Path> jars = new ArrayList<>(released);
         RecordedReleaseFiles.currentClassPath().stream()
                 .filter(jar ->
-                        jar.getFileName().toString().matches("(jackson|lettuce|netty|react|redis-authx).*\\.jar"))
+                        jar.getFileName().toString().matches("(lettuce|netty|react|redis-authx).*\\.jar"))
                 .forEach(jars::add);
         return jars;
     }

@@ -64,10 +64,6 @@ final class GrantHold {
         }
     }
 
-    boolean isUnused() {
-        return end == 0 && longestTtl == 0;
-    }
-
     void write(DataOutput out) throws IOException {
         out.writeLong(end);
         out.writeLong(longestTtl);

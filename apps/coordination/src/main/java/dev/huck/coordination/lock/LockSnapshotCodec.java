@@ -13,9 +13,7 @@ import java.util.UUID;
 /** Writes and reads the lock section of a snapshot. Equal states produce equal bytes. */
 final class LockSnapshotCodec {
     private static final int FIRST_FORMAT = 1;
-    /** Written only if a session has an owner, so that earlier releases can read the snapshots of their versions. */
-    private static final int FORMAT_WITH_OWNERS = 2;
-    /** Also has the {@link GrantHold}, which earlier versions never use. */
+    /** Format 2 has added the owners of sessions, and this one the {@link GrantHold}. */
     private static final int FORMAT_WITH_HOLD = 3;
 
     private LockSnapshotCodec() {}
@@ -41,7 +39,7 @@ final class LockSnapshotCodec {
     static ComparableState comparableState(LockState locks) {
         long now = locks.clock.now();
         return ComparableState.blocking(checksum -> {
-            checksum.part("sessions").addBytesOf(out -> writeSessions(locks, true, now, out));
+            checksum.part("sessions").addBytesOf(out -> writeSessions(locks, now, out));
             checksum.part("locks").addBytesOf(out -> writePrimitives(locks, now, out));
             checksum.part("last token").add(locks.lastToken);
             checksum.part("grant hold").add(since(now, locks.hold.deadline()) + " " + locks.hold.longestTtl());
@@ -53,20 +51,15 @@ final class LockSnapshotCodec {
     }
 
     private static void write(LockState locks, DataOutput out) throws IOException {
-        boolean hasHold = !locks.hold.isUnused();
-        boolean hasOwners = hasHold
-                || locks.sessions.all().stream().anyMatch(session -> !session.owner.equals(LockSession.NO_OWNER));
-        out.writeInt(hasHold ? FORMAT_WITH_HOLD : hasOwners ? FORMAT_WITH_OWNERS : FIRST_FORMAT);
-        if (hasHold) {
-            locks.hold.write(out);
-        }
+        out.writeInt(FORMAT_WITH_HOLD);
+        locks.hold.write(out);
         locks.clock.write(out);
         out.writeLong(locks.lastToken);
-        writeSessions(locks, hasOwners, 0, out);
+        writeSessions(locks, 0, out);
         writePrimitives(locks, 0, out);
     }
 
-    private static void writeSessions(LockState locks, boolean hasOwners, long origin, DataOutput out)
+    private static void writeSessions(LockState locks, long origin, DataOutput out)
             throws IOException {
         out.writeInt(locks.sessions.all().size());
         for (LockSession session : locks.sessions.all()) {
@@ -74,9 +67,7 @@ final class LockSnapshotCodec {
             SnapshotStrings.write(session.label, out);
             out.writeLong(session.ttl);
             out.writeBoolean(session.isImplicit);
-            if (hasOwners) {
-                SnapshotStrings.write(session.owner, out);
-            }
+            SnapshotStrings.write(session.owner, out);
             out.writeBoolean(session.isProbed);
             out.writeLong(since(origin, session.deadline));
             session.finishedRequests.write(out);

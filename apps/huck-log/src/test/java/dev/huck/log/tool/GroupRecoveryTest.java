@@ -5,10 +5,8 @@ import static dev.huck.log.tool.GroupCluster.child;
 import static dev.huck.log.tool.GroupCluster.eventually;
 import static dev.huck.log.tool.GroupCluster.names;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.api.HuckException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -69,19 +67,11 @@ class GroupRecoveryTest {
         for (String group : List.of("default", "orders", "users")) {
             assertTrue(run(0, "info", "--group", group, node).out().contains("lmdb"));
         }
-        assertKeepsFormatWithGroups("a");
 
         Files.delete(node.resolve("node"));
         run(0, "force-config", "--yes", node);
-        assertKeepsFormatWithGroups("a");
         cluster.start("a");
         assertEquals("users", cluster.words("a", "users"));
-    }
-
-    private void assertKeepsFormatWithGroups(String id) {
-        HuckException refusal = assertThrows(
-                HuckException.StartFailed.class, () -> cluster.start(id, options -> options.protocolMax(3)));
-        assertTrue(refusal.getMessage().contains("has groups"), refusal::getMessage);
     }
 
     @Test

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Version 4 ends with the {@link MovableDeadlines} and the {@link RecentKeyChanges}.
  *
- * <p>A snapshot is written in the lowest version that can hold its data, so that earlier releases can read it.
+ * <p>Version 3, which Huck 1.0 reads, is written until the data needs version 4.
  */
 public final class KeyspaceSnapshotFormat {
     private static final int FIRST_VERSION = 1;
@@ -48,22 +47,9 @@ public final class KeyspaceSnapshotFormat {
 
     /** Writes captured databases as a snapshot. The live data may change concurrently. */
     public static void write(Database.CapturedDatabases image, DataOutput out) throws IOException {
-        // As soon as the cluster uses command version 2, every key change is recorded, so an empty table means version
-        // 1 data.
         boolean isNewest =
                 !image.movableDeadlines().isEmpty() || image.recentChanges().isInUse();
-        boolean isPlain = !isNewest
-                && image.watchVersions().length == 0
-                && image.settings().equals(ReplicatedSettings.DEFAULT)
-                && image.trackedSince() == 0;
-        int version = isNewest ? VERSION : image.hasFieldDeadlines() ? FIELD_DEADLINES_VERSION : TYPES_VERSION;
-        out.writeInt(isPlain ? FIRST_VERSION : version);
-        if (isPlain) {
-            DatabaseContents.CapturedContents only =
-                    Objects.requireNonNull(image.databases().get(0));
-            write(only.keys(), only.elements(), out);
-            return;
-        }
+        out.writeInt(isNewest ? VERSION : FIELD_DEADLINES_VERSION);
         writeDatabases(image, out);
         writeChanges(image.watchVersions(), out);
         out.writeLong(image.trackedSince());

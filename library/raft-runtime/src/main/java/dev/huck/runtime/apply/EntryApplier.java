@@ -143,7 +143,6 @@ final class EntryApplier implements EntryExecutor.Listener {
 
     @Override
     public void onConfiguration(long index, boolean cancelsBlockedCommands) {
-        dispatcher.onConfigurationApplied();
         comparer.onConfiguration();
         if (cancelsBlockedCommands) {
             blockedClients.releaseForOldMember(index);

@@ -123,12 +123,11 @@ final class EntryExecutor {
                     configuration.index(), configuration.machine(), versions));
         }
         state.configured(configuration);
-        // Without ticks, the blocked commands would never time out.
+        // The first release had no ticks, so the blocked commands would never time out.
         boolean cancels =
-                !state.allSupportBlocking() && !state.blockedCommands().isEmpty();
+                !state.allowsBlocking() && !state.blockedCommands().isEmpty();
         listener.onConfiguration(configuration.index(), cancels);
         if (cancels) {
-            CoverageMark.BLOCKED_COMMANDS_CANCELLED_BY_OLD_MEMBER.reach();
             state.blockedCommands().clear();
         }
     }

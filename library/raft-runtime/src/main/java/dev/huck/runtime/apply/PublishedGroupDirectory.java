@@ -28,11 +28,6 @@ public final class PublishedGroupDirectory {
         return settings;
     }
 
-    /** Returns the newest version of the peer protocol that all members speak. */
-    public int protocol() {
-        return configuration.protocol();
-    }
-
     /** Returns whether the cluster waits for its release after a restore. Only the default group knows that. */
     public RestoreHold.Status restoreHold() {
         return restoreHold;

@@ -366,13 +366,6 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
         forwarded.recordGap();
     }
 
-    /** Handles a configuration change: a leader of an older version may log writes without their origins. */
-    void onConfigurationApplied() {
-        if (!state.allSupportBlocking()) {
-            recordLogGap();
-        }
-    }
-
     private void failReadsBefore(QueuedClientCommand write) {
         for (QueuedClientCommand each = write.replies.queue.head(); each != null && each != write; each = each.next) {
             if (each instanceof QueuedRead) {

@@ -391,11 +391,7 @@ public final class StateMachineRunner implements RequestOutcomes {
     }
 
     public void requestTick() {
-        inbox.execute(() -> {
-            if (state.allSupportBlocking()) {
-                parts.tickScheduler.tickInBackground();
-            }
-        });
+        inbox.execute(parts.tickScheduler::tickInBackground);
     }
 
     public boolean isOnDisk() {

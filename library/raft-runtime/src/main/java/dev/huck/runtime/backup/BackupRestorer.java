@@ -173,7 +173,7 @@ public final class BackupRestorer {
                         options.protocolMax(), new VersionRange(old.machine(), old.machine()))));
         Configuration alone = new Configuration(0, List.of(self), old.settings(), old.machine());
         log.reset(info.position());
-        long lead = alone.protocol() >= LogEntryCodec.LEAD_PROTOCOL ? stamp - time.wall() : 0;
+        long lead = stamp - time.wall();
         List<LogEntry> entries = new ArrayList<>();
         entries.add(new LogEntry(
                 index, term, LogEntryCodec.withLead(LogEntryCodec.configuration(stamp, alone.at(index)), lead)));

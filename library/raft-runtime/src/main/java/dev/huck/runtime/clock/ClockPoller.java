@@ -35,9 +35,6 @@ public final class ClockPoller {
 
         Configuration configuration();
 
-        /** Whether this node may ask for clocks and tell its own. */
-        boolean comparesClocks();
-
         /** Returns the time of day of the log's last entry, in nanoseconds since the epoch. */
         long newestWallStamp();
 
@@ -103,7 +100,7 @@ public final class ClockPoller {
             same += voter == cluster.self() || (id != 0 && id == own) ? 1 : 0;
             silent += id == NO_CLOCK ? 1 : 0;
         }
-        return !cluster.comparesClocks() || 2 * same > voters.size() || (silent > 0 && 2 * silent >= voters.size());
+        return 2 * same > voters.size() || (silent > 0 && 2 * silent >= voters.size());
     }
 
     /** A jump is delayed only if entries can say so. Otherwise the deadlines that are set meanwhile would not move with it. */
@@ -134,7 +131,7 @@ public final class ClockPoller {
             // A starting node asks the learners too, because a group may have a quorum on them while the voters are
             // down.
             boolean isAsked = configuration.isVoter(member.storeId()) || !clock.isKnown();
-            if (cluster.comparesClocks() && isAsked && member.storeId() != cluster.self()) {
+            if (isAsked && member.storeId() != cluster.self()) {
                 cluster.ask(member, lastRound);
             }
         }

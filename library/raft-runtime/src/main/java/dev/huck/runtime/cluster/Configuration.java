@@ -171,8 +171,10 @@ public record Configuration(long index, List<Member> members, Settings settings,
      * @return true if the new member is compatible
      */
     public boolean isCompatibleWith(Member joining) {
-        int protocol = protocol();
+        // After all nodes of an old cluster have been replaced at once, they announce their versions one by one.
+        int protocol = Math.max(Member.SupportedVersions.OLDEST_PROTOCOL, protocol());
         return members.stream().allMatch(member -> member.versions().protocolMin() <= protocol)
+                && joining.versions().protocolMax() >= Member.SupportedVersions.OLDEST_PROTOCOL
                 && joining.versions().machineMin() <= machine
                 && machine <= joining.versions().machineMax();
     }

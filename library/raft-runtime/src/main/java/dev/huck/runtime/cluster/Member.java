@@ -71,17 +71,15 @@ public record Member(
      * @param machineMax newest version of the state machine's commands and snapshots
      */
     public record SupportedVersions(int protocolMin, int protocolMax, int machineMin, int machineMax) {
-        /**
-         * Version 2 of the peer protocol reports the applied index of a node's state machine (see
-         * {@code RaftMessage.Applied}), and can readmit members that return with an empty directory. Version 3 adds
-         * compressed entries. In version 4, members drop a command that throws an {@link Error}. In version 5, they
-         * record the schema of their program. In version 6, an entry says how far replicated time is ahead of the
-         * clocks. Version 7 is that of Huck 2.0.
-         */
+
+        /** The peer protocol of Huck 1.0. No node speaks an older one, but a stored configuration may name it. */
+        public static final int OLDEST_PROTOCOL = 6;
+
+        /** The peer protocol of Huck 2.0. */
         public static final int NEWEST_PROTOCOL = 7;
 
         /** The versions that this build supports, for a state machine that declares no versions of its own. */
-        public static final SupportedVersions CURRENT = new SupportedVersions(1, NEWEST_PROTOCOL, 1, 1);
+        public static final SupportedVersions CURRENT = new SupportedVersions(OLDEST_PROTOCOL, NEWEST_PROTOCOL, 1, 1);
 
         /**
          * Returns the versions that a node supports, regardless of the versions in use.
@@ -105,7 +103,7 @@ public record Member(
         public static SupportedVersions of(int protocolMax, VersionRange machine, int inUse) {
             boolean mayDowngrade = holdsVersions(protocolMax);
             return new SupportedVersions(
-                    1,
+                    OLDEST_PROTOCOL,
                     protocolUpTo(protocolMax),
                     machine.oldest(),
                     mayDowngrade ? Math.max(machine.oldest(), Math.min(inUse, machine.newest())) : machine.newest());

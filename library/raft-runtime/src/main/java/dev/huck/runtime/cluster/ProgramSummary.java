@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record ProgramSummary(String name, List<String> writes) {
     public static final ProgramSummary UNKNOWN = new ProgramSummary("", List.of());
-    /** The first protocol in which a leader sends its summary. */
-    public static final int MIN_PROTOCOL = 5;
 
     public static ProgramSummary of(Options options, CommandTable commands) {
         List<String> writes = commands.specs().stream()

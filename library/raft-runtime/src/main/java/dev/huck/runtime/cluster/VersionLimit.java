@@ -29,7 +29,7 @@ public record VersionLimit(int protocol, int machine) {
     public SupportedVersions apply(SupportedVersions supported) {
         return new SupportedVersions(
                         supported.protocolMin(),
-                        Math.min(supported.protocolMax(), protocol),
+                        Math.min(supported.protocolMax(), Math.max(SupportedVersions.OLDEST_PROTOCOL, protocol)),
                         supported.machineMin(),
                         supported.machineMax())
                 .withMachineUpTo(machine);

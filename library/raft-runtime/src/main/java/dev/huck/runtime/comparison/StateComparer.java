@@ -9,7 +9,6 @@ import dev.huck.runtime.engine.StateDivergence;
 import dev.huck.runtime.env.BatchExecutor;
 import dev.huck.runtime.machine.InternalLogCommands;
 import dev.huck.runtime.machine.ReplicatedState;
-import dev.huck.runtime.message.DigestMessage;
 import dev.huck.runtime.message.DigestMessage.ChecksumReply;
 import dev.huck.runtime.message.DigestMessage.ChecksumRequest;
 import dev.huck.runtime.process.ProcessResources;
@@ -142,7 +141,7 @@ public final class StateComparer {
                         now()); // The others have run these commands, perhaps with another program.
             }
         }
-        if (compare == null || isStopped || !hasPeers() || !isSupportedByAll()) {
+        if (compare == null || isStopped || !hasPeers()) {
             return;
         }
         if (InternalLogCommands.isRegular(compare) && scheduler.isTooSoon(now())) {
@@ -200,7 +199,7 @@ public final class StateComparer {
             if (number == timer && !isStopped) {
                 check();
                 if (!computer.isKnownToBeUnsupported()) {
-                    scheduleCheck(scheduler.nextCheckNanos(hasPeers() && isSupportedByAll()));
+                    scheduleCheck(scheduler.nextCheckNanos(hasPeers()));
                 }
             }
         });
@@ -221,7 +220,7 @@ public final class StateComparer {
         }
         if (!queued.isEmpty()) {
             request(InternalLogCommands.COMPARE);
-        } else if (hasPeers() && isSupportedByAll()) {
+        } else if (hasPeers()) {
             if (scheduler.isVerificationDue(now())) {
                 request(InternalLogCommands.COMPARE);
             } else if (log.isLeader() && scheduler.isRegularComparisonDue(state.index(), now())) {
@@ -235,12 +234,6 @@ public final class StateComparer {
         return configuration.members().size() > 1 && configuration.member(channel.self()) != null;
     }
 
-    private boolean isSupportedByAll() {
-        int ownMax = host.options().protocolMax();
-        return state.configuration().protocol() >= DigestMessage.CHECKSUM_PROTOCOL
-                && (ownMax == 0 || ownMax >= DigestMessage.CHECKSUM_PROTOCOL);
-    }
-
     /** Returns why the states can't be compared; null if they can. */
     private @Nullable String obstacle() {
         if (!channel.isSupported()) {
@@ -249,17 +242,11 @@ public final class StateComparer {
             return state.outOfServiceError();
         } else if (!computer.isOffered()) {
             return "ERR the state machine does not offer its state for a comparison: implement Machine.comparableState";
-        } else if (hasPeers() && !isSupportedByAll()) {
-            return "ERR comparing states needs peer protocol " + DigestMessage.CHECKSUM_PROTOCOL
-                    + " on all nodes: finish the upgrade, and then "
-                    + (host.options().holdVersion()
-                            ? "send RAFT VERSION RAISE"
-                            : "start the nodes without --protocol-max");
         }
         return null;
     }
 
-    /** The applied configuration may be old, and a member that has returned to an earlier protocol lacks the command. */
+    /** Catches up first, because the applied configuration may be old. */
     private void request(Command command) {
         Request begun = new Request(List.copyOf(queued));
         queued.clear();

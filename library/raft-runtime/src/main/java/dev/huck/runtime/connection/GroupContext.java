@@ -3,7 +3,6 @@ package dev.huck.runtime.connection;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Health;
-import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.admin.MembershipChange;
 import dev.huck.runtime.engine.ClusterHealthSource;
@@ -11,8 +10,6 @@ import dev.huck.runtime.group.directory.RedisClusterNode;
 import dev.huck.runtime.user.Authenticator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the server of one group to the other groups of its node. The defaults are those of a node with one group. */
@@ -65,11 +62,6 @@ public interface GroupContext {
     /** Returns the source of the whole cluster's health. */
     default ClusterHealthSource health() {
         return ClusterHealthSource.NONE;
-    }
-
-    /** Returns a stage that fails unless all members of the cluster support groups. */
-    default CompletionStage<Void> requireSupport() {
-        return CompletableFuture.failedFuture(new HuckException.Rejected("ERR this node has only one group"));
     }
 
     /** Whether the caller runs on a thread that the commands of other groups need. */

@@ -134,7 +134,6 @@ public enum CoverageMark {
             "a read is not sent again, because a later command of its connection was executed or may have been"),
     BLOCKED_REPLY_RESENT("the leader sends the reply to a blocking command again"),
     BLOCKED_COMMAND_RESENT("a command that was blocked at a lost leader is sent to the next one"),
-    BLOCKED_COMMANDS_CANCELLED_BY_OLD_MEMBER("a member of the first release joins, which cancels the blocked commands"),
 
     // ---- clients
 

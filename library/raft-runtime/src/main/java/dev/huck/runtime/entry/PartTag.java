@@ -13,9 +13,6 @@ import java.nio.ByteBuffer;
  */
 public record PartTag(long command, int parts) {
 
-    /** The first version of the peer protocol whose nodes accept a wrapped part. */
-    public static final int MIN_PROTOCOL = 5;
-
     static final int BYTES = 12;
 
     /** Index of the argument that is the name of the wrapped command. */

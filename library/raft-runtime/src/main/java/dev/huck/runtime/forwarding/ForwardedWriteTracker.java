@@ -129,7 +129,7 @@ public final class ForwardedWriteTracker {
 
     /** Whether a command that is forwarded now is a write that this node will recognize in the log by its origin. */
     public boolean canRecognize(QueuedClientCommand operation) {
-        return operation.isWrite() && !state.configuration().members().isEmpty() && state.allSupportBlocking();
+        return operation.isWrite() && !state.configuration().members().isEmpty();
     }
 
     /** Passes on the tracked writes that were forwarded ahead of reads, in the order in which they were sent. */
@@ -138,13 +138,13 @@ public final class ForwardedWriteTracker {
                 .values().stream().filter(write -> write.overtakesReads()).forEach(action);
     }
 
-    /** Tags a write with an origin if all members can decode origins, and returns whether the write was tagged. */
+    /** Tags a write with an origin, and returns whether the write was tagged. */
     public boolean assignOrigin(QueuedClientCommand operation) {
         // A node that has just joined does not know the members yet, but needs the origin to acknowledge the delivery
-        // of a blocking command's reply. If a member turns out to be older, that counts as a gap.
+        // of a blocking command's reply.
         boolean isNeeded =
                 !state.configuration().members().isEmpty() || (operation.isForwarded() && operation.holdsBackLater);
-        boolean isMarked = operation.isWrite() && isNeeded && state.allSupportBlocking();
+        boolean isMarked = operation.isWrite() && isNeeded;
         if (isMarked) {
             operation.origin = new CommandOrigin(store, lastNumber.incrementAndGet());
         }

@@ -289,8 +289,7 @@ public final class ForwardingClient {
         long usual = REMINDER_HEARTBEATS * heartbeatNanos();
         if (link != 0
                 && now - remindedAt >= usual
-                && (!blocked.isEmpty() || isLate(now - usual))
-                && state.get().configuration().protocol() >= 3) {
+                && (!blocked.isEmpty() || isLate(now - usual))) {
             remindedAt = now;
             List<Long> others = order.stream().filter(sent::containsKey).toList();
             send.accept(new ForwardingMessage.OutstandingCommands(
@@ -349,7 +348,7 @@ public final class ForwardingClient {
                 request.connection(),
                 request.isWrite() ? write : ForwardedCommand.LEVELS.indexOf(request.consistency()),
                 origin == null ? request.minIndex() : origin.number(),
-                origin == null || state.get().configuration().protocol() < 3 ? ClientRequest.NO_RANK : request.rank(),
+                origin == null ? ClientRequest.NO_RANK : request.rank(),
                 command);
     }
 

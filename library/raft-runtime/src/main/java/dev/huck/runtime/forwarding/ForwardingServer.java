@@ -53,7 +53,6 @@ public final class ForwardingServer {
         final long id = environment.random().nextLong() | 1;
         final long nonce;
         final long term = state.get().term();
-        final boolean marksFailures = state.get().configuration().protocol() >= 3;
         final ProxyClients proxies = new ProxyClients(
                 this, environment, traits.eventLoop(), task -> submitThread().execute(task));
 
@@ -72,11 +71,6 @@ public final class ForwardingServer {
         @Override
         public long peer() {
             return peer;
-        }
-
-        @Override
-        public boolean marksFailures() {
-            return marksFailures;
         }
 
         @Override

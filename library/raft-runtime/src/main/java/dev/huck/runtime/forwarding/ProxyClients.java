@@ -60,9 +60,6 @@ public final class ProxyClients {
         /** Returns the follower's store id. Thread-safe. */
         long peer();
 
-        /** Whether the follower understands the marker that identifies errors of the state machine. Thread-safe. */
-        boolean marksFailures();
-
         /** Opens a proxy that may run commands only in the link's term. Called on the submitting thread. */
         ForwardedClient open(ForwardedConnection connection);
 
@@ -96,7 +93,7 @@ public final class ProxyClients {
 
         FollowerConnection(long number) {
             this.number = number;
-            this.replies = new ReplyCodec(link.marksFailures());
+            this.replies = new ReplyCodec(true);
             // Limit the reply size here: the follower holds a reply twice while decoding it, and can't refuse it.
             replies.limit(environment.memoryBudget(MAX_REPLY_BYTES), SHORT_REPLY_BYTES);
             this.client = link.open(this);

@@ -136,9 +136,7 @@ final class GroupAdmin {
                 throw rejected(node.unknownKind(kind));
             }
             requireResources();
-            return directory
-                    .onThread(node.engine().requireSupport())
-                    .<Command>thenCompose(supported -> command.apply(current))
+            return command.apply(current)
                     .thenCompose(directory::write)
                     .thenCompose(id -> await(later -> require(
                                     later.group(name, id),
@@ -184,9 +182,7 @@ final class GroupAdmin {
     }
 
     CompletionStage<Void> restore(String name, GroupRestore restore) {
-        return run(current -> directory
-                .onThread(node.engine().requireSupport())
-                .thenCompose(supported -> responding())
+        return run(current -> responding()
                 .thenCompose(responding -> restores.plan(current, name, restore, responding))
                 .thenCompose(
                         change -> remove(current.group(name), restore.backup().isPresent(), change))

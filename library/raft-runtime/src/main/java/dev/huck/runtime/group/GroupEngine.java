@@ -4,16 +4,12 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.spi.Lane;
 import dev.huck.runtime.env.Disk;
 import java.io.IOException;
-import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** What a consensus engine provides so that its node can run further groups. Thread-safe. */
 public interface GroupEngine {
     /** Returns the maximum number of replicas on one node. */
     int maxReplicasPerNode();
-
-    /** Returns a stage that completes if all nodes support groups, and otherwise fails with a {@link HuckException}. */
-    CompletionStage<Void> requireSupport();
 
     /** Makes builds without groups refuse this node's directory. Idempotent; may block. */
     void markInUse();

@@ -304,11 +304,6 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
     }
 
     @Override
-    public CompletionStage<Void> requireSupport() {
-        return node().engine().requireSupport();
-    }
-
-    @Override
     public ClientChannels openRouter(ClientSession session, String group) {
         return new ConnectionRouter(session, this, group);
     }

@@ -70,10 +70,6 @@ final class GroupRestoreAdmin {
         if (!GroupNames.isValid(name)) {
             throw new HuckException.Rejected("ERR the name of a group must have " + GroupNames.RULE);
         }
-        if (directory.protocol() < GroupDirectory.EXTENDED_PROTOCOL) {
-            throw new HuckException.Rejected("ERR restoring a group needs all nodes to run a newer version of Huck:"
-                    + " update them, or restore the whole cluster with --restore");
-        }
         if (current.drained().contains(status.id())) {
             throw new HuckException.Rejected(
                     "ERR this node would load the group, but is drained: send the command to another node");

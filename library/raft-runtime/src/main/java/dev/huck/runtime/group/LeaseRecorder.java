@@ -21,12 +21,11 @@ import java.util.concurrent.TimeUnit;
 record LeaseRecorder(GroupNode node, EventThread thread, DirectoryClient directory) {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** Whether a group may have granted leases, and all nodes can record them. */
+    /** Whether a group may have granted leases. */
     boolean mayHaveLeases(GroupRecord group) {
         return group.isReady()
                 && !group.isRestoring()
                 && group.kind().equals(Groups.DEFAULT)
-                && directory.protocol() >= FormerLeases.MIN_PROTOCOL
                 && leases().filter(machine ->
                                 directory.cluster().status().configuration().machine()
                                         >= machine.firstVersionWithHold())

@@ -24,11 +24,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 
 /** Connects the {@link HealthPoller} to its node. */
 record PolledNode(GroupHost host, GroupNode node, GroupEventLog events, long startedAt)
@@ -162,13 +159,6 @@ record PolledNode(GroupHost host, GroupNode node, GroupEventLog events, long sta
         return !replica.runner().startup().isStarting() && ReadinessCheck.isFailing(cluster, replica.runner())
                 ? ReplicaState.Condition.FAILING
                 : ReplicaState.Condition.NOT_READY;
-    }
-
-    @Override
-    public CompletionStage<List<Map.Entry<String, String>>> peers() {
-        return node.home().runner().startup().isStarting()
-                ? CompletableFuture.completedFuture(List.of())
-                : node.home().context().cluster().peers();
     }
 
     @Override

@@ -32,16 +32,12 @@ final class HealthEvaluator {
     private final Map<String, NodeReport> replies;
     private final Set<String> overdue;
 
-    /** The nodes that respond, but can't describe their replicas, count as healthy. */
-    private final Set<String> olderNodes;
-
     /** @param overdue the names of the groups that have had no leader for longer than an election takes */
     HealthEvaluator(GroupDirectory directory, Poll poll, Set<String> overdue) {
         this.directory = directory;
         this.poll = poll;
         this.members = poll.status.members();
         this.replies = poll.replies;
-        this.olderNodes = poll.olderNodes;
         this.overdue = overdue;
     }
 
@@ -127,7 +123,7 @@ final class HealthEvaluator {
     }
 
     private boolean isUp(String node) {
-        return replies.containsKey(node) || olderNodes.contains(node);
+        return replies.containsKey(node);
     }
 
     /**
@@ -154,13 +150,8 @@ final class HealthEvaluator {
                 .filter(replica -> servesThisNode(name, replica, replicas))
                 .findFirst();
         Optional<String> leader = led.map(ReplicaState::leader);
-        // Older nodes that form a majority may have a leader that no replying replica knows.
-        boolean mayBeLedByOlderNode = isCreated && led.isEmpty() && isMajority(voters, olderNodes::contains);
-        if (mayBeLedByOlderNode && record != null) {
-            leader = Optional.of(record.leader().node()).filter(olderNodes::contains);
-        }
         List<String> healthy = voters.stream()
-                .filter(node -> olderNodes.contains(node) || isHealthy(replicas.get(node), led))
+                .filter(node -> isHealthy(replicas.get(node), led))
                 .toList();
 
         List<Problem> problems = new ArrayList<>();
@@ -168,11 +159,9 @@ final class HealthEvaluator {
         boolean isUnreachable = leader.isPresent()
                 && record != null
                 && record.voters().stream()
-                        .noneMatch(node -> (replicas.containsKey(node) && !poll.indirect.contains(node))
-                                || olderNodes.contains(node));
+                        .noneMatch(node -> replicas.containsKey(node) && !poll.indirect.contains(node));
         if (isUnreachable
                 || (leader.isEmpty()
-                        && !mayBeLedByOlderNode
                         && (overdue.contains(name)
                                 || (record != null && record.isRestoring())
                                 || !isMajority(voters, this::isUp)))) {
@@ -193,9 +182,7 @@ final class HealthEvaluator {
     private boolean hasWorkingLeader(ReplicaState named, Map<String, ReplicaState> replicas) {
         Predicate<String> follows = node -> {
             ReplicaState replica = replicas.get(node);
-            return replica == null
-                    ? olderNodes.contains(node)
-                    : hasSameLeader(replica, named)
+            return replica != null && hasSameLeader(replica, named)
                             && !(node.equals(named.leader()) && replica.condition() == Condition.FAILING);
         };
         return follows.test(named.leader()) && isMajority(named.voters(), follows);

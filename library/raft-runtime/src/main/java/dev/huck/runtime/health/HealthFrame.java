@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A request for a node's report, or the reply. The frame begins with the header of {@link GroupFrames}, and
- * ends with a CRC32C. A later version may append fields before the checksum. The frames of earlier releases end after the
- * replicas.
+ * ends with a CRC32C. A later version may append fields before the checksum.
  *
  * @param poll chosen by the requester, and repeated in the reply; negative for a probe, whose reply needs no report
  * @param storeId the sender's store id in the default group
@@ -150,9 +149,6 @@ record HealthFrame(
             List<ReplicaState> replicas = new ArrayList<>();
             for (int left = in.readInt(); left > 0; left--) {
                 replicas.add(readReplica(in));
-            }
-            if (in.available() == 0) {
-                return new HealthFrame(clusterId, type, poll, storeId, address, null, NodeReport.of(replicas));
             }
             Detour detour = new Detour(in.readLong(), in.readLong());
             NodeReport report = in.readBoolean() ? readReport(in, replicas) : NodeReport.of(replicas);

@@ -37,14 +37,8 @@ public final class HealthPoller implements ClusterHealthSource {
     /** Requests are counted instead of timed, so that a pause of this node does not make the others appear down. */
     private static final int REQUESTS_PER_POLL = 4;
 
-    /** {@link LocalNode#peers} answers only after its own timeout if any member is down, and never if the engine hangs. */
-    private static final int MAX_TIMEOUTS_FOR_OLDER_NODES = 4 * REQUESTS_PER_POLL;
-
     /** A group whose majority responds is unavailable after this many timeouts without a leader. */
     private static final int TIMEOUTS_PER_ELECTION = 3;
-
-    /** The states of {@link LocalNode#peers} that mean that a member did not answer properly. */
-    private static final Set<String> ABSENT = Set.of("Timeout", "Invalid");
 
     /** The node on which the poller runs. */
     public interface LocalNode {
@@ -65,9 +59,6 @@ public final class HealthPoller implements ClusterHealthSource {
         long run();
 
         VersionHold hold();
-
-        /** See {@link dev.huck.runtime.engine.ClusterAdmin#peers}, which all versions answer. */
-        CompletionStage<List<Map.Entry<String, String>>> peers();
 
         void send(String address, byte[] frame);
 
@@ -234,18 +225,8 @@ public final class HealthPoller implements ClusterHealthSource {
         current = poll;
         Map<String, LinkState> known = links.states(HealthResponder.peers(poll.status), poll.beganAt);
         poll.replies.put(poll.status.id(), responder.report(poll.isFresh()).withLinks(known));
-        if (poll.missing().stream().anyMatch(HealthPoller::mayBeOlder)) {
-            poll.awaitsOlderNodes = true;
-            node.peers()
-                    .whenComplete((states, failure) ->
-                            thread.execute(() -> onPeers(poll, failure == null ? states : List.of())));
-        }
         request(poll);
         finishIfComplete(poll);
-    }
-
-    private static boolean mayBeOlder(MemberInfo member) {
-        return member.protocol().newest() < GroupDirectory.EXTENDED_PROTOCOL;
     }
 
     private void request(Poll poll) {
@@ -292,31 +273,12 @@ public final class HealthPoller implements ClusterHealthSource {
         }
     }
 
-    private void onPeers(Poll poll, List<Map.Entry<String, String>> states) {
-        if (!poll.equals(current)) {
-            return;
-        }
-        poll.awaitsOlderNodes = false;
-        for (MemberInfo member : poll.missing()) {
-            // A member that is only held at an older protocol sends a report, which may arrive a little later.
-            if (mayBeOlder(member)
-                    && !links.isAnswering(member)
-                    && states.stream()
-                            .anyMatch(state ->
-                                    state.getKey().equals(member.address()) && !ABSENT.contains(state.getValue()))) {
-                poll.olderNodes.add(member.id());
-            }
-        }
-        finishIfComplete(poll);
-    }
-
     private boolean finishIfComplete(Poll poll) {
         List<MemberInfo> missing = poll.missing();
-        poll.awaitsOlderNodes &= poll.timeouts < MAX_TIMEOUTS_FOR_OLDER_NODES;
         for (MemberInfo member : missing) {
             boolean isGone = silent.contains(member.storeId())
                     && poll.intermediariesTo(member).isEmpty();
-            if (poll.timeouts < (isGone ? 1 : REQUESTS_PER_POLL) || (poll.awaitsOlderNodes && mayBeOlder(member))) {
+            if (poll.timeouts < (isGone ? 1 : REQUESTS_PER_POLL)) {
                 return false;
             }
         }

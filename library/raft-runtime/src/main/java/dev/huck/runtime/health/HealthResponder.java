@@ -3,7 +3,6 @@ package dev.huck.runtime.health;
 import dev.huck.raft.api.admin.MemberInfo;
 import dev.huck.raft.api.admin.NodeStatus;
 import dev.huck.runtime.env.EventThread;
-import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.health.HealthFrame.Detour;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,11 +38,11 @@ final class HealthResponder {
         this.onUnconfirmed = onUnconfirmed;
     }
 
-    /** Returns the other members that may get frames. Versions without groups would log them as invalid. */
+    /** Returns the other members. */
     static List<MemberInfo> peers(NodeStatus status) {
         return status.members().stream()
                 .filter(member ->
-                        !member.id().equals(status.id()) && member.protocol().newest() >= GroupDirectory.MIN_PROTOCOL)
+                        !member.id().equals(status.id()))
                 .toList();
     }
 

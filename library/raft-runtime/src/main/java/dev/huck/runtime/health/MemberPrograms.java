@@ -4,7 +4,6 @@ import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.admin.MemberInfo;
 import dev.huck.raft.api.admin.NodeStatus;
 import dev.huck.raft.api.admin.VersionStatus;
-import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.process.VersionHold.Reason;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +26,7 @@ final class MemberPrograms {
 
     MemberPrograms(Poll poll) {
         this.status = poll.status;
-        this.responding = new TreeSet<>(poll.olderNodes);
+        this.responding = new TreeSet<>();
         poll.replies.forEach((id, report) -> {
             responding.add(id);
             ProgramReport program = report.program();
@@ -41,7 +40,7 @@ final class MemberPrograms {
         return status.members();
     }
 
-    /** Returns null for a member that does not respond, or runs an earlier release. */
+    /** Returns null for a member that does not respond, or is still starting. */
     @Nullable
     ProgramReport of(MemberInfo member) {
         return programs.get(member.id());
@@ -104,11 +103,8 @@ final class MemberPrograms {
         ProgramReport program = of(member);
         if (!responding.contains(member.id())) {
             return "does not respond: start it, or remove it";
-        } else if (program == null && member.protocol().newest() < GroupDirectory.MIN_PROTOCOL) {
-            return "can't be asked in protocol " + member.protocol().newest()
-                    + ": restart it with the new program, without --hold-version and --protocol-max";
         } else if (program == null) {
-            return "runs an earlier release of Huck: upgrade it";
+            return "has not described its program yet: try again";
         } else if (program.hold() == Reason.PROTOCOL_MAX) {
             return "has the option --protocol-max: restart it without that option";
         }

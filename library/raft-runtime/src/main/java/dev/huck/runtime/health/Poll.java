@@ -23,13 +23,8 @@ final class Poll {
     /** By the id of their node. */
     final Map<String, NodeReport> replies = new HashMap<>();
 
-    /** The ids of the nodes that respond, but have no report. */
-    final Set<String> olderNodes = new HashSet<>();
-
     /** The ids of the nodes whose replies have come only through another node. */
     final Set<String> indirect = new HashSet<>();
-
-    boolean awaitsOlderNodes;
     int timeouts;
 
     Poll(long number, long beganAt, NodeStatus status, List<CompletableFuture<ClusterHealth>> callers) {
@@ -51,7 +46,6 @@ final class Poll {
         for (MemberInfo member : status.members()) {
             if (member.storeId() == reply.storeId()) {
                 boolean isFirst = replies.put(member.id(), reply.report()) == null;
-                olderNodes.remove(member.id());
                 if (reply.detour() == null) {
                     indirect.remove(member.id());
                 } else if (isFirst) {
@@ -63,7 +57,7 @@ final class Poll {
 
     List<MemberInfo> missing() {
         return status.members().stream()
-                .filter(member -> !replies.containsKey(member.id()) && !olderNodes.contains(member.id()))
+                .filter(member -> !replies.containsKey(member.id()))
                 .toList();
     }
 

@@ -76,7 +76,7 @@ public final class CommittedCommandRunner {
         guard.writtenBy(call.tag() == null && call.isEngineCommand() ? null : state.machine());
         try {
             if (call.tag() == null && !call.isEngineCommand()) {
-                context.allowBlocking(state.allSupportBlocking());
+                context.allowBlocking(state.allowsBlocking());
                 if (state.isSharded()) {
                     runShared(call.command(), context, routed, guard);
                 } else {

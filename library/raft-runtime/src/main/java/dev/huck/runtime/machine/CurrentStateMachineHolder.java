@@ -9,7 +9,4 @@ public interface CurrentStateMachineHolder {
 
     /** Returns a number that changes whenever the instance is replaced. */
     int epoch();
-
-    /** Whether all members support pub/sub messages, ticks, blocking commands and ACL users. */
-    boolean allSupportBlocking();
 }

@@ -50,7 +50,6 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     private volatile int epoch;
     private volatile int restores;
     private volatile @Nullable String outOfServiceError;
-    private volatile boolean allSupportBlocking = true;
     private Consumer<AclUserTable> largeRestoreListener = users -> {};
     private long index;
     private long term;
@@ -58,6 +57,8 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     private long unverifiedUntil;
     private volatile long lastWriteIndex;
     private Configuration configuration = Configuration.EMPTY;
+
+    private boolean allowsBlocking = true;
     private ReplicatedClientState clients = new ReplicatedClientState();
     private final StateDigest digest = new StateDigest();
 
@@ -189,13 +190,9 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
         return clients;
     }
 
-    /**
-     * Whether all members support the features added after the first release: blocking commands, ticks, pub/sub
-     * messages and ACL users. Thread-safe.
-     */
-    @Override
-    public boolean allSupportBlocking() {
-        return allSupportBlocking;
+    /** Whether a command may block, which it could not in a cluster with a member of the first release. */
+    public boolean allowsBlocking() {
+        return allowsBlocking;
     }
 
     /** Returns the digest of all applied entries and their results. */
@@ -247,7 +244,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
 
     private void use(Configuration to, Machine instance) {
         configuration = to;
-        allSupportBlocking = to.members().isEmpty() || to.protocol() >= 3;
+        allowsBlocking = to.members().isEmpty() || to.protocol() >= 3;
         subscriberCounts().onConfiguration(to);
         clients.schemas().onConfiguration(to);
         AddedState.setVersion(instance, to, clients.schemas());

@@ -92,7 +92,7 @@ public final class ReplicatedTimeTickScheduler {
      * @return nanoseconds since the epoch; 0 while this node can't submit a tick
      */
     public long now() {
-        return (proposer.state().isLeader() || isForwarding) && state.allSupportBlocking()
+        return proposer.state().isLeader() || isForwarding
                 ? Math.max(clockWithLead(), lastReplicatedTime + environment.nanoTime() - lastChangedAt)
                 : 0;
     }
@@ -104,7 +104,7 @@ public final class ReplicatedTimeTickScheduler {
      * @return nanoseconds; 0 while this node can't submit a tick
      */
     public long timeLag() {
-        if (!(proposer.state().isLeader() || isForwarding || proposer.canForward()) || !state.allSupportBlocking()) {
+        if (!(proposer.state().isLeader() || isForwarding || proposer.canForward())) {
             return 0;
         }
         observeReplicatedTime();
@@ -146,7 +146,7 @@ public final class ReplicatedTimeTickScheduler {
             tick(); // These reads have waited for the back-off.
             return;
         }
-        if (isTickInFlight || state.outOfServiceError() != null || !state.allSupportBlocking()) {
+        if (isTickInFlight || state.outOfServiceError() != null) {
             return;
         }
         long due = nextDeadline();

@@ -8,8 +8,6 @@ import java.util.Map;
  * results, and checksums of their states. They are handled outside the consensus core, which does not depend on them.
  */
 public sealed interface DigestMessage extends PeerMessage {
-    /** The first version of the peer protocol in which replicas compare checksums of their states. */
-    int CHECKSUM_PROTOCOL = 6;
 
     /** A visitor with one method for each record type, so that the compiler detects a handler that misses a type. */
     interface Handler {

@@ -79,7 +79,7 @@ public sealed interface ForwardingMessage extends PeerMessage {
      * @param consistency the consistency of a read, as its position in {@link #LEVELS}; else {@link #WRITE} or {@link #APPEND}
      * @param detail for a read, the index that the state machine must have applied first; for a write, the number by
      *     which the follower recognizes the write in the log ({@code CommandOrigin}), or 0
-     * @param rank the rank of a blocking write ({@code ClientRequest.rank}), from protocol 3 on; else 0
+     * @param rank the rank of a blocking write ({@code ClientRequest.rank}); else 0
      */
     record ForwardedCommand(long connection, int consistency, long detail, long rank, Command command) {
         /** A write that the leader runs for a proxy client, and answers. */
@@ -87,9 +87,6 @@ public sealed interface ForwardingMessage extends PeerMessage {
 
         /** A write with an origin that the leader only appends to the log. The leader replies only with an error. */
         public static final int APPEND = -3;
-
-        /** The first version of the protocol that has {@link #APPEND}. */
-        public static final int APPEND_PROTOCOL = 6;
 
         /** The consistency levels by their code on the wire, which is the list index; so the order must not change. */
         public static final List<Consistency> LEVELS = List.of(Consistency.LOW, Consistency.MEDIUM, Consistency.HIGH);

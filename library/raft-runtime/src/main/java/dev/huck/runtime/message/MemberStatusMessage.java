@@ -10,14 +10,12 @@ import java.util.TreeMap;
  * outside the consensus core.
  */
 public sealed interface MemberStatusMessage extends PeerMessage {
-    /** The first version of the protocol in which a reply can have statistics, or a clock. */
-    int STATISTICS_PROTOCOL = 3;
 
     /**
      * Asks the node at an address for its role and, optionally, its statistics.
      *
      * @param call a request number, repeated in the reply
-     * @param detailed whether the reply is to include statistics; from version 3 of the protocol on
+     * @param detailed whether the reply is to include statistics
      */
     record StatusRequest(long call, boolean detailed) implements MemberStatusMessage {
         /** Creates a request that asks only for the node's role. */

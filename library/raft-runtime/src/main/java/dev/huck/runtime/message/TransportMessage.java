@@ -4,8 +4,6 @@ import dev.huck.raft.api.Command;
 
 /** The messages with which a node runs a command such as {@code CLIENT LIST} in another member's transport. */
 public sealed interface TransportMessage extends PeerMessage {
-    /** The first protocol version with these messages. */
-    int MIN_PROTOCOL = 4;
 
     /**
      * Asks a member's transport to answer a command.

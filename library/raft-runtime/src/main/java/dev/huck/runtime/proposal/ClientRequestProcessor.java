@@ -23,7 +23,6 @@ import dev.huck.runtime.forwarding.ForwardingClient;
 import dev.huck.runtime.forwarding.ForwardingServer;
 import dev.huck.runtime.forwarding.ForwardingServer.AppendedWrite;
 import dev.huck.runtime.message.ForwardingMessage;
-import dev.huck.runtime.message.ForwardingMessage.ForwardedCommand;
 import dev.huck.runtime.process.ProcessResources;
 import dev.huck.runtime.request.ClientRequest;
 import dev.huck.runtime.request.ReplicationErrors;
@@ -159,7 +158,6 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
         queue.setAnswersForwardedWrites(!state.isLeader()
                 && lag.update(state, appliedIndex, now)
                 && isInService
-                && state.configuration().protocol() >= ForwardedCommand.APPEND_PROTOCOL
                 && staysMember(state.configuration().member(traits.self())));
         int maxWrites = groupCommit.commandsBeforeWakeup(writes.size(), fullEntryCommands(), now);
         queue.setLimits(maxWrites, state.isConfirmingReads() ? Integer.MAX_VALUE : 0);
@@ -384,15 +382,13 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
         return to;
     }
 
-    /** Whether entries may be compressed, which requires that all members can read compressed entries. */
     private boolean compresses() {
-        return options.compression() && state().configuration().protocol() >= 3 && traits.hasPeerMessages();
+        return options.compression() && traits.hasPeerMessages();
     }
 
-    /** Returns the origins of the writes; empty if no write has an origin, or if not all members can read origins. */
+    /** Returns the origins of the writes; empty if no write has an origin. */
     private List<@Nullable CommandOrigin> origins(List<ClientRequest> next) {
-        if (!hasOrigins(next)
-                || (traits.hasPeerMessages() && state().configuration().protocol() < 3)) {
+        if (!hasOrigins(next)) {
             return List.of();
         }
         List<@Nullable CommandOrigin> origins = new ArrayList<>(next.size());

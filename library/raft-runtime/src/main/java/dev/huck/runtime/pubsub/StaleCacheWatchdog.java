@@ -54,8 +54,7 @@ public final class StaleCacheWatchdog {
         if (isRunning) {
             long oldestAllowed = clock.getAsLong() - MAX_STALENESS_NANOS;
             boolean isStale = oldestAllowed - startedAt > 0 && !staleness.isFreshAsOf(oldestAllowed);
-            // With a member of the first release there are no ticks, which report expired keys.
-            if (isStale || !state.allSupportBlocking()) {
+            if (isStale) {
                 tracker.allChanged();
             }
             proposer.requestCommitIndex();

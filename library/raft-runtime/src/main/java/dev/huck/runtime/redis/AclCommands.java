@@ -174,12 +174,6 @@ public final class AclCommands {
 
     // ---- subcommands that change users through the log
 
-    static void requireAllMembersSupportAcl(GroupChannel client) {
-        if (!client.context().current().allSupportBlocking()) {
-            throw new CommandException("ERR users need all members to run a newer version of Huck: update them first");
-        }
-    }
-
     /** An operator must not rely on a user whose rights a client or a peer could get around. */
     private void requireEnforceable(String user) {
         objectionToUser.apply(user).ifPresent(objection -> {
@@ -194,7 +188,6 @@ public final class AclCommands {
 
     private void setUser(GroupChannel client, Command command) {
         requireEnforceable(word(command, 1));
-        requireAllMembersSupportAcl(client);
         String name = word(command, 1);
         if (AclUser.isInvalidName(name)) {
             throw new CommandException("ERR Usernames can't contain spaces or null characters");
@@ -204,7 +197,7 @@ public final class AclCommands {
         List<String> base = client.context().authenticator().initialRules(name);
         List<String> logged = AclRuleParser.withoutPasswords(rules);
         Supplier<CompletionStage<Consumer<Reply>>> write = () ->
-                writeUsers(client, InternalLogCommands.setUser(name, base, logged), AclRuleParser.hasGroupRule(rules));
+                writeUsers(client, InternalLogCommands.setUser(name, base, logged));
         // A cluster client sends the command to every master, and these rules would fail or add up when repeated.
         boolean mayBeRepetition = client.isOnClusterPort()
                 && logged.stream().anyMatch(rule -> rule.startsWith("!") || rule.startsWith("("));
@@ -221,12 +214,9 @@ public final class AclCommands {
                 command);
     }
 
-    /** Changes users through the log, and waits for the other nodes, at which a client may log in next. A member without groups could not parse a rule about groups. */
-    static CompletionStage<Consumer<Reply>> writeUsers(GroupChannel client, Command write, boolean hasGroupRule) {
-        CompletionStage<Void> supported =
-                hasGroupRule ? client.context().group().requireSupport() : CompletableFuture.completedFuture(null);
-        return supported
-                .thenCompose(done -> client.runner().writeWhenLed(write))
+    /** Changes users through the log, and waits for the other nodes, at which a client may log in next. */
+    static CompletionStage<Consumer<Reply>> writeUsers(GroupChannel client, Command write) {
+        return client.runner().writeWhenLed(write)
                 .thenCompose(result -> {
                     if (result instanceof Result.Error error) {
                         return CompletableFuture.completedFuture(reply -> reply.error(error.message()));
@@ -258,12 +248,11 @@ public final class AclCommands {
     }
 
     private void deleteUsers(GroupChannel client, Command command) {
-        requireAllMembersSupportAcl(client);
         List<String> names = words(command, 1);
         if (names.contains(AclUser.DEFAULT)) {
             throw new CommandException("ERR The 'default' user cannot be removed");
         }
-        client.answerInOrder(() -> writeUsers(client, InternalLogCommands.deleteUsers(names), false), command);
+        client.answerInOrder(() -> writeUsers(client, InternalLogCommands.deleteUsers(names)), command);
     }
 
     // ---- subcommands that this node answers locally

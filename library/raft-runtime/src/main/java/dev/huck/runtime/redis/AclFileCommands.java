@@ -12,7 +12,6 @@ import dev.huck.runtime.machine.InternalLogCommands;
 import dev.huck.runtime.storage.FileReads;
 import dev.huck.runtime.user.AclFileFormat;
 import dev.huck.runtime.user.AclRuleException;
-import dev.huck.runtime.user.AclUser;
 import dev.huck.runtime.user.AclUserTable;
 import dev.huck.runtime.user.KnownCommandNames;
 import dev.huck.runtime.user.Latin1Strings;
@@ -82,7 +81,6 @@ public final class AclFileCommands {
     }
 
     void load(GroupChannel client, Command command, KnownCommandNames known) {
-        AclCommands.requireAllMembersSupportAcl(client);
         client.answerLater(
                 () -> runAsync(() -> AclFileFormat.read(FILE_NAME, Latin1Strings.of(read()), known))
                         // A file that does not mention the user "default" must not remove that user's password.
@@ -90,8 +88,7 @@ public final class AclFileCommands {
                                 client.context().authenticator().table()))
                         .thenCompose(table -> AclCommands.writeUsers(
                                 client,
-                                InternalLogCommands.loadUsers(table),
-                                table.users().values().stream().anyMatch(AclUser::hasGroupRules))),
+                                InternalLogCommands.loadUsers(table))),
                 command);
     }
 

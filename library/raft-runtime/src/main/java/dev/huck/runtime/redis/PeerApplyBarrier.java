@@ -3,7 +3,6 @@ package dev.huck.runtime.redis;
 import dev.huck.runtime.apply.StateMachineRunner;
 import dev.huck.runtime.connection.SharedConnectionContext;
 import dev.huck.runtime.engine.ClusterAdmin;
-import dev.huck.runtime.group.directory.GroupDirectory;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -34,9 +33,6 @@ final class PeerApplyBarrier {
     /** Returns the applied indexes of the other members that answer in time. */
     private CompletionStage<List<Long>> appliedIndexesOfPeers() {
         ClusterAdmin cluster = context.cluster();
-        if (cluster.status().configuration().protocol() < GroupDirectory.EXTENDED_PROTOCOL) {
-            return CompletableFuture.completedFuture(List.of());
-        }
         return cluster.askPeers(ClusterAdmin.APPLIED_INDEX)
                 .thenApply(answers -> answers.stream().map(Long::valueOf).toList());
     }

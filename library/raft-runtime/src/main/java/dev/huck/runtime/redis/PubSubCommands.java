@@ -106,10 +106,6 @@ public final class PubSubCommands {
     }
 
     private static void publish(GroupChannel client, Command command, boolean sharded) {
-        if (!client.context().current().allSupportBlocking()) {
-            throw new CommandException(
-                    "ERR messages need all members to run a newer version of Huck: update them first");
-        }
         requireNoRefusal(client);
         client.write(InternalLogCommands.publish(command.bytes(0), command.bytes(1), sharded));
     }

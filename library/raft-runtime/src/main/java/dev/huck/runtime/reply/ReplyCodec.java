@@ -38,7 +38,7 @@ public sealed class ReplyCodec implements ReplySink permits OutputRecorder {
     private static final int ENTRY = 17;
     private static final int FAILURE = 18;
 
-    /** Only an {@link OutputRecorder} writes this type, so older nodes never read it. */
+    /** Only an {@link OutputRecorder} writes this type. */
     private static final int PUSH = 19;
 
     /**
@@ -74,7 +74,7 @@ public sealed class ReplyCodec implements ReplySink permits OutputRecorder {
     private @Nullable BudgetReservation memory;
 
     /**
-     * Creates an encoder for replies that are stored or read by older nodes: errors of the state machine are encoded
+     * Creates an encoder for replies that are stored: errors of the state machine are encoded
      * like errors of the node.
      */
     public ReplyCodec() {
@@ -84,8 +84,7 @@ public sealed class ReplyCodec implements ReplySink permits OutputRecorder {
     /**
      * Creates an encoder that can mark the state machine's errors.
      *
-     * @param marksFailures whether {@link #replay} can tell the state machine's errors from the node's errors. That
-     *     mark needs protocol 3
+     * @param marksFailures whether {@link #replay} can tell the state machine's errors from the node's errors
      */
     public ReplyCodec(boolean marksFailures) {
         this.marksFailures = marksFailures;

@@ -48,7 +48,6 @@ public final class ShardAgent {
     private final BackgroundStep copy;
     private final ShardMessageForwarder messages;
     private long seenTerm;
-    private volatile boolean canDropDuplicates;
     private long comparedInTerm;
 
     /** The newest version of the shared state that this agent has sent to the shard. */
@@ -66,7 +65,7 @@ public final class ShardAgent {
         this.replica = replica;
         this.directory = directory;
         this.copy = new BackgroundStep(directory, wake);
-        this.messages = new ShardMessageForwarder(home, replica, group, () -> canDropDuplicates);
+        this.messages = new ShardMessageForwarder(home, replica, group);
         replica.context().pubSub().showScriptsTo(home.context().pubSub());
         Runnable unshare = replica.context()
                 .counters()
@@ -88,7 +87,6 @@ public final class ShardAgent {
 
     public void reconcile(GroupDirectory current, GroupRecord group, int shard) {
         long term = replica.context().proposer().state().leaderTerm();
-        canDropDuplicates = directory.protocol() >= GroupDirectory.EXTENDED_PROTOCOL;
         if (term != seenTerm) {
             seenTerm = term;
             replica.runner().execute(messages::forward);

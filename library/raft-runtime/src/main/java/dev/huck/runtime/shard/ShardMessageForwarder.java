@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +22,6 @@ final class ShardMessageForwarder {
 
     private final ShardAgent.Server replica;
     private final long group;
-    private final BooleanSupplier canDropDuplicates;
     private final LocalClient publisher;
     private final UndeliveredMessages undelivered;
     /** The batch in progress; null if there is none. */
@@ -31,12 +29,10 @@ final class ShardMessageForwarder {
 
     private boolean isRetryScheduled;
 
-    /** @param canDropDuplicates whether all nodes speak protocol 5 */
     ShardMessageForwarder(
-            ShardAgent.Server home, ShardAgent.Server replica, long group, BooleanSupplier canDropDuplicates) {
+            ShardAgent.Server home, ShardAgent.Server replica, long group) {
         this.replica = replica;
         this.group = group;
-        this.canDropDuplicates = canDropDuplicates;
         this.undelivered = new UndeliveredMessages(
                 replica.context().budget().messages(), home.context().pubSub().subscriptions()::isDelivered);
         this.publisher = LocalClient.forwarding(home.context(), home.runner());
@@ -44,12 +40,6 @@ final class ShardMessageForwarder {
     }
 
     void onPublished(PublishedMessage message, long index, int ordinal) {
-        if (!canDropDuplicates.getAsBoolean()) {
-            if (replica.context().proposer().state().isLeader() && !message.isGap()) {
-                publisher.write(InternalLogCommands.publish(message.channel(), message.content(), message.isSharded()));
-            }
-            return;
-        }
         if (replica.runner().startup().versionInUse() == 0) {
             return; // The replica replays entries from before its start.
         }

@@ -195,11 +195,11 @@ public final class ShardRoutes {
         return Stream.concat(Stream.of(home), routes(shards).stream()).toList();
     }
 
-    /** Returns the tag for the parts of a write; null for a single part, and while a node can't accept tags. */
+    /** Returns the tag for the parts of a write; null for a single part. */
     @Nullable
     PartTag newPartTag(RoutedCommand request, int parts) {
         NodeStatus cluster = locator.cluster();
-        if (parts < 2 || cluster.configuration().protocol() < PartTag.MIN_PROTOCOL) {
+        if (parts < 2) {
             return null;
         }
         // The id is derived, so that a simulation repeats it.

@@ -23,7 +23,6 @@ public final class ShardSetup {
     private final Consumer<Throwable> stopNode;
     private final DirectoryClient directory;
     private final BackgroundStep step;
-    private final long startedAt;
     private boolean hasCompared;
 
     public ShardSetup(
@@ -37,7 +36,6 @@ public final class ShardSetup {
         this.stopNode = stopNode;
         this.directory = directory;
         this.step = step;
-        this.startedAt = directory.now();
     }
 
     /** Refuses options that this program or engine can't follow. */
@@ -73,26 +71,13 @@ public final class ShardSetup {
                 return;
             }
             hasCompared = true;
-            // Older nodes would take the first port of a range for that of all shards, so they go on naming the usual
-            // port.
-            ClusterPorts recorded = ports.count() > 1 && directory.protocol() < GroupDirectory.EXTENDED_PROTOCOL
-                    ? ClusterPorts.NONE
-                    : ports;
-            if (!current.shards().portsOf(self).equals(recorded)) {
-                step.start(directory.write(DirectoryCommands.clusterPorts(self, recorded)));
+            if (!current.shards().portsOf(self).equals(ports)) {
+                step.start(directory.write(DirectoryCommands.clusterPorts(self, ports)));
             }
         } else if (wanted > 0) {
             step.start(directory
-                    .onThread(home.requireSupport())
-                    .whenComplete((supported, failure) -> {
-                        // A node that is slow to answer can't be told from one of an earlier release.
-                        if (directory.now() - startedAt > options.joinTimeout().toNanos()) {
-                            stopIfRejected(failure);
-                        }
-                    })
-                    .thenCompose(supported -> directory
                             .write(DirectoryCommands.shards(wanted))
-                            .whenComplete((written, failure) -> stopIfRejected(failure))));
+                            .whenComplete((written, failure) -> stopIfRejected(failure)));
         }
     }
 

@@ -98,7 +98,7 @@ class ShardedWriteCostTest {
         CommandProcessingFixture.TestClient owner = group.connect().send("ACL SETUSER app on >letmein " + rights);
         commit(group);
         assertEquals("+OK", owner.received());
-        group.configure(GroupDirectory.MIN_PROTOCOL);
+        group.configure(6);
         group.manualThread.run();
         return group;
     }

@@ -22,17 +22,14 @@ import dev.huck.runtime.process.VersionHold;
 import dev.huck.runtime.testing.ManualEventThread;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 /** Tests the poller of the node {@code a}. The members' addresses equal their ids. */
@@ -48,7 +45,6 @@ class HealthPollerTest {
 
     private final VersionHold hold =
             new VersionHold(Options.builder().holdVersion(true).build());
-    private final Set<String> older = new HashSet<>();
     private final List<ClusterHealth> results = new ArrayList<>();
     private GroupDirectory directory = GroupDirectory.EMPTY;
     private int sent;
@@ -72,7 +68,7 @@ class HealthPollerTest {
                             id.charAt(0),
                             id,
                             Voting.VOTER,
-                            new MemberInfo.Versions(1, older.contains(id) ? 4 : 5),
+                            new MemberInfo.Versions(1, 6),
                             new MemberInfo.Versions(1, 1),
                             OptionalLong.empty()))
                     .toList();
@@ -103,12 +99,6 @@ class HealthPollerTest {
         @Override
         public NodeReport report() {
             return NodeReport.of(Objects.requireNonNull(states.get("a")));
-        }
-
-        @Override
-        public CompletionStage<List<Map.Entry<String, String>>> peers() {
-            return CompletableFuture.completedFuture(
-                    older.stream().map(id -> Map.entry(id, "Follower")).toList());
         }
 
         @Override
@@ -230,26 +220,6 @@ class HealthPollerTest {
     void leaderWithoutAMajorityIsNoLeader() {
         follow("a", "a");
         assertEquals(List.of("default"), poll().groupsWith(Problem.UNAVAILABLE));
-    }
-
-    @Test
-    void olderNodesThatRespondRaiseNoAlarm() {
-        follow("b", "a");
-        ReplicaState joining = new ReplicaState(1, "orders", Condition.NOT_READY, 0, "", 0, List.of());
-        states.put("a", List.of(replica(Condition.HEALTHY, "b"), joining));
-        older.addAll(List.of("b", "c"));
-        useGroupOn(List.of("c", "b"), Map.of());
-        poll();
-        pass(10_000);
-        for (ClusterHealth health : results) {
-            assertEquals(
-                    List.of(Optional.of("b"), Optional.of("c")),
-                    health.groups().stream()
-                            .map(ClusterHealth.GroupHealth::leader)
-                            .toList());
-            assertTrue(
-                    health.groups().stream().allMatch(group -> group.problems().isEmpty()), health.toString());
-        }
     }
 
     @Test

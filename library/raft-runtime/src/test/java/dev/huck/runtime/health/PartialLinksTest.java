@@ -67,17 +67,6 @@ class PartialLinksTest {
     }
 
     @Test
-    void nodesThatAreHeldAtProtocolFourAreNotTakenForAnEarlierRelease() {
-        cluster.protocol = 4;
-        cluster.pass(6_000);
-        cluster.cut.add("bc");
-        cluster.pass(15_000);
-        ClusterHealth health = cluster.poll("a");
-        assertEquals(List.of(Kind.LINK), kinds(health));
-        assertEquals(List.of("default"), health.groupsThatNeed(List.of("a")));
-    }
-
-    @Test
     void majorityThatHangsOnOneNodeIsNotEnoughBecauseThatNodeMayLackEntries() {
         cluster = new PolledCluster("a", "b", "c", "d", "e");
         cluster.cut.addAll(List.of("cd", "ce"));

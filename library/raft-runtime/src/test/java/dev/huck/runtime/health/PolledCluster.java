@@ -25,7 +25,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** The pollers of several nodes on a network in virtual time. A node's id is one letter, and equals its address. */
@@ -160,15 +159,6 @@ final class PolledCluster {
                     ownProblems.stream()
                             .filter(problem -> problem.node().equals(id))
                             .toList());
-        }
-
-        @Override
-        public CompletionStage<List<Map.Entry<String, String>>> peers() {
-            // The engine answers sooner than the pollers do.
-            return CompletableFuture.completedFuture(ids.stream()
-                    .filter(other -> !cut.contains(id + other) && !cut.contains(other + id))
-                    .map(other -> Map.entry(other, "Follower"))
-                    .toList());
         }
 
         @Override

@@ -4,12 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.api.spi.LogEntry;
-import dev.huck.runtime.cluster.Configuration;
-import dev.huck.runtime.cluster.Member;
-import dev.huck.runtime.entry.LogEntryCodec;
 import dev.huck.runtime.memory.ClientMemoryBudget;
-import dev.huck.runtime.queue.QueuedClientCommand;
 import dev.huck.runtime.testing.CommandProcessingFixture;
 import dev.huck.runtime.testing.CommandProcessingFixture.TestClient;
 import java.io.IOException;
@@ -111,19 +106,6 @@ class PubSubTest {
         shell.commit("raft publish news older");
         shell.commit("raft publish news new");
         assertEquals("*3 $message $news $new", received(guest));
-    }
-
-    /** An older member would answer the command with an error, and the states would diverge. */
-    @Test
-    void publishIsRejectedWhileAMemberLacksPubSubSupport() {
-        Member old =
-                new Member(1, "old", "10.0.0.1:1", Member.VotingStatus.VOTER, new Member.SupportedVersions(1, 2, 1, 1));
-        Configuration configuration = new Configuration(1, List.of(old), Configuration.Settings.DEFAULT);
-        List<QueuedClientCommand[]> none = new ArrayList<>();
-        none.add(null);
-        shell.machines.apply(List.of(new LogEntry(1, 1, LogEntryCodec.configuration(1, configuration))), none, true);
-        shell.manualThread.run();
-        assertTrue(received(shell.connect().send("publish news a")).startsWith("-ERR messages need all members"));
     }
 
     @Test

@@ -34,8 +34,6 @@ record PeerRequestHandler(
         ProgramSummary program,
         BooleanSupplier hasGroups,
         Supplier<String> clock) {
-    /** The first protocol version in which a member answers {@link #command}. */
-    static final int COMMAND_PROTOCOL = 4;
 
     private static final byte COMMAND = 0;
     private static final byte FRAME = 1;
@@ -70,17 +68,17 @@ record PeerRequestHandler(
         return Message.valueOf(versions(1).getContent().concat(ByteString.copyFrom(new byte[1])));
     }
 
-    /** Returns a request that is answered with a number. Builds before protocol 5 answer with an error. */
+    /** Returns a request that is answered with a number. */
     static Message appliedIndexRequest() {
         return Message.valueOf(ByteString.copyFrom(new byte[] {APPLIED_INDEX}));
     }
 
-    /** Returns a request that is answered with a boolean. Builds before protocol 5 answer with an error. */
+    /** Returns a request that is answered with a boolean. */
     static Message hasGroupsRequest() {
         return Message.valueOf(ByteString.copyFrom(new byte[] {HAS_GROUPS}));
     }
 
-    /** Returns a request for a {@link ProgramSummary}. Builds before protocol 5 answer with an error. */
+    /** Returns a request for a {@link ProgramSummary}. */
     static Message programRequest() {
         return Message.valueOf(ByteString.copyFrom(new byte[] {PROGRAM}));
     }

@@ -1,11 +1,14 @@
 package dev.huck.engine.ratis;
 
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import java.util.Set;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.runtime.cluster.Configuration;
 import dev.huck.runtime.cluster.Member;
 import dev.huck.runtime.cluster.Member.SupportedVersions;
-import dev.huck.runtime.group.directory.GroupDirectory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +24,13 @@ import org.jspecify.annotations.Nullable;
  * so the leader writes log entries with the settings, the members' versions and the version in use.
  */
 final class RatisAgreedConfiguration {
+    /** A node from before this protocol reports no versions. */
+    private static final int UNREPORTED_PROTOCOL = 4;
+
+    private static final Logger LOG = LoggerFactory.getLogger(RatisAgreedConfiguration.class);
+
+    private final Set<Long> oldNodes = ConcurrentHashMap.newKeySet();
+
     private final Options options;
     private final long self;
     private final VersionRange machine;
@@ -123,11 +133,14 @@ final class RatisAgreedConfiguration {
         for (Member member : members(peers)) {
             VersionReport report = member.storeId() == self ? report(inUse) : reports.get(member.storeId());
             SupportedVersions versions = report == null ? null : report.supported();
+            if (report != null && (versions == null || versions.protocolMax() < SupportedVersions.OLDEST_PROTOCOL)) {
+                warnOfOldNode(member);
+            }
             if (versions == null) {
                 mayRaise = false;
                 versions = report == null
                         ? member.versions()
-                        : assumed(Math.min(member.versions().protocolMax(), GroupDirectory.MIN_PROTOCOL), inUse);
+                        : assumed(Math.min(member.versions().protocolMax(), UNREPORTED_PROTOCOL), inUse);
             }
             members.add(member.at(member.address(), versions));
         }
@@ -163,5 +176,14 @@ final class RatisAgreedConfiguration {
     /** Returns the versions of a member that has not reported any. */
     private static SupportedVersions assumed(int protocol, int inUse) {
         return new SupportedVersions(1, protocol, inUse, inUse);
+    }
+
+    private void warnOfOldNode(Member member) {
+        if (oldNodes.add(member.storeId())) {
+            LOG.error(
+                    "node {} runs a release from before Huck 1.0, or is held below protocol 6, and may not understand this"
+                            + " one: stop all nodes before you upgrade them, or upgrade the cluster to 1.0.0 first",
+                    member.nodeId());
+        }
     }
 }

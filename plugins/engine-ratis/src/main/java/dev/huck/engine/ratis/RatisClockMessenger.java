@@ -71,11 +71,6 @@ final class RatisClockMessenger implements ClockPoller.Cluster {
     }
 
     @Override
-    public boolean comparesClocks() {
-        return true;
-    }
-
-    @Override
     public long newestWallStamp() {
         return time.newestWallStamp();
     }

@@ -235,7 +235,7 @@ final class RatisClusterAdmin implements ClusterAdmin {
     @Override
     public CompletionStage<List<String>> askPeers(Command command) {
         RatisComponents wired = parts;
-        if (wired == null || wired.agreed().configuration().protocol() < PeerRequestHandler.COMMAND_PROTOCOL) {
+        if (wired == null) {
             return CompletableFuture.completedFuture(List.of());
         }
         Message request = command.name().equals(APPLIED_INDEX.name())

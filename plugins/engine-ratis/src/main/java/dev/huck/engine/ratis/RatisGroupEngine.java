@@ -2,19 +2,13 @@ package dev.huck.engine.ratis;
 
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.spi.Lane;
-import dev.huck.runtime.cluster.Member.SupportedVersions;
 import dev.huck.runtime.group.GroupEngine;
 import dev.huck.runtime.group.GroupHost;
 import dev.huck.runtime.group.ReplicaSetup;
 import dev.huck.runtime.group.RunningReplica;
-import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.process.ProcessResources;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import org.apache.ratis.protocol.RaftPeer;
 import org.jspecify.annotations.Nullable;
 
 /** Runs each further group as a group of the node's Ratis server. Thread-safe. */
@@ -46,47 +40,6 @@ final class RatisGroupEngine implements GroupEngine {
     @Override
     public int maxReplicasPerNode() {
         return maxReplicas;
-    }
-
-    /** Asks the other nodes before the first group is created, because a leader of an earlier release does not record their versions. */
-    @Override
-    public CompletionStage<Void> requireSupport() {
-        if (groups.directory().isInUse()) {
-            return CompletableFuture.completedFuture(null);
-        }
-        List<CompletableFuture<List<String>>> answers =
-                home.members().stream().map(this::idUnlessSupported).toList();
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-                .thenRun(() -> {
-                    List<String> older = answers.stream()
-                            .flatMap(each -> each.join().stream())
-                            .toList();
-                    if (answers.isEmpty()) {
-                        throw new HuckException.Busy(
-                                "BUSY this node does not know the members at the moment; try again");
-                    }
-                    if (!older.isEmpty()) {
-                        throw new HuckException.Rejected("ERR the first group needs all nodes to be up, and to run a"
-                                + " version of Huck with groups: start or update " + String.join(", ", older)
-                                + ", and omit --protocol-max; if a node was only slow to respond, try again");
-                    }
-                });
-    }
-
-    private CompletableFuture<List<String>> idUnlessSupported(RaftPeer member) {
-        RatisMemberId name = RatisMemberId.of(member.getId());
-        if (name.store() == identity.name().store()) {
-            int protocolMax = host.options().protocolMax();
-            boolean isSupported = protocolMax == 0 || protocolMax >= GroupDirectory.MIN_PROTOCOL;
-            return CompletableFuture.completedFuture(isSupported ? List.of() : List.of(name.id()));
-        }
-        return home.askVersions(name, 1)
-                .handle((report, failure) -> failure == null && hasGroups(report) ? List.of() : List.of(name.id()));
-    }
-
-    private static boolean hasGroups(VersionReport report) {
-        SupportedVersions versions = report.supported();
-        return versions == null || versions.protocolMax() >= GroupDirectory.MIN_PROTOCOL;
     }
 
     @Override

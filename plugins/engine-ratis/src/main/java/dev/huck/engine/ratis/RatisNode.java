@@ -17,7 +17,6 @@ import dev.huck.runtime.env.EventThread;
 import dev.huck.runtime.env.FoundingTime;
 import dev.huck.runtime.env.NodeEnvironment;
 import dev.huck.runtime.group.ReplicaSetup;
-import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.node.AbstractNode;
 import dev.huck.runtime.node.EngineResources;
 import dev.huck.runtime.process.TaskQueueThread;
@@ -191,8 +190,7 @@ final class RatisNode extends AbstractNode {
                 agreed::report,
                 machine::appliedIndex,
                 program,
-                () -> groupHost().directory().isInUse()
-                        && agreed.configuration().protocol() >= GroupDirectory.EXTENDED_PROTOCOL,
+                () -> groupHost().directory().isInUse(),
                 this::reportClock);
         RatisReplicatedTime time = new RatisReplicatedTime(
                 environment,

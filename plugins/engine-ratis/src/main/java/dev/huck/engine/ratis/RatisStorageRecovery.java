@@ -1,9 +1,7 @@
 package dev.huck.engine.ratis;
 
 import dev.huck.engine.ratis.NodeIdentityFile.JoinMode;
-import dev.huck.raft.api.HuckException;
 import dev.huck.runtime.backup.RestoreRecord;
-import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.node.EngineResources;
 import dev.huck.runtime.snapshot.file.SnapshotStore;
 import java.io.IOException;
@@ -30,14 +28,6 @@ record RatisStorageRecovery(EngineResources resources) {
 
     /** Recovers the default group. At a first start, restores a backup and creates a cluster if the options say so. */
     SnapshotStore recoverNode(NodeIdentityFile identity) throws IOException {
-        if (identity.hasGroups()
-                && resources.options().protocolMax() != 0
-                && resources.options().protocolMax() < GroupDirectory.MIN_PROTOCOL) {
-            throw new HuckException.StartFailed(
-                    "ERR this node's cluster has groups, which need protocol " + GroupDirectory.MIN_PROTOCOL
-                            + ": omit --protocol-max",
-                    null);
-        }
         boolean isNew = identity.cluster() == null;
         RestoreRecord restore = new RestoreRecord(resources.environment().disk(), resources.options());
         if (!isNew && resources.options().restore().isPresent()) {

@@ -3,7 +3,6 @@ package dev.huck.engine.ratis;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.admin.MembershipChange;
 import dev.huck.raft.api.admin.NodeStatus;
-import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.snapshot.SnapshotScheduler;
 import java.io.IOException;
 import java.util.HashMap;
@@ -92,7 +91,7 @@ record ReplicaMembershipChanger(
     /** Refuses to promote a learner that is loading a snapshot, because Ratis only knows how far the learner's log reaches. */
     private CompletableFuture<Void> requireLoaded(NodeStatus basis, Map<RatisMemberId, Boolean> after) {
         return CompletableFuture.allOf(basis.members().stream()
-                .filter(each -> !each.voter() && each.protocol().newest() >= GroupDirectory.EXTENDED_PROTOCOL)
+                .filter(each -> !each.voter())
                 .map(each -> new RatisMemberId(each.storeId(), each.address(), each.id()))
                 .filter(each -> !after.getOrDefault(each, true))
                 .map(each -> ratis.ask(each.peer(true), PeerRequestHandler.appliedIndexRequest())

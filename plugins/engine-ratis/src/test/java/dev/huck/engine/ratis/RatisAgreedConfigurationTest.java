@@ -7,7 +7,6 @@ import dev.huck.raft.api.VersionRange;
 import dev.huck.runtime.cluster.Configuration;
 import dev.huck.runtime.cluster.Member;
 import dev.huck.runtime.cluster.Member.SupportedVersions;
-import dev.huck.runtime.group.directory.GroupDirectory;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +72,7 @@ class RatisAgreedConfigurationTest {
         assertEquals(3, next.protocol());
         assertEquals(1, next.machine());
         assertEquals(
-                GroupDirectory.MIN_PROTOCOL,
+                4,
                 next(recorded(SupportedVersions.NEWEST_PROTOCOL + 1, 1), reports, false)
                         .protocol());
     }

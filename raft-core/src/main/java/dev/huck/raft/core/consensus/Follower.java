@@ -34,7 +34,7 @@ final class Follower implements RoleState {
     private long rejectedStream = -1;
 
     private boolean owesReply;
-    /** Whether replies report the applied index, which they may do when the leader uses version 2 of the protocol. */
+    /** Whether replies report the applied index, which they do after a heartbeat. */
     private boolean reportsApplied;
 
     private @Nullable InstallSnapshot installing;

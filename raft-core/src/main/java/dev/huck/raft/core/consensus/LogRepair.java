@@ -93,8 +93,7 @@ final class LogRepair {
 
     private List<Long> others() {
         return raft.configuration().members().stream()
-                .filter(member ->
-                        member.storeId() != raft.self && member.versions().protocolMax() >= 2)
+                .filter(member -> member.storeId() != raft.self)
                 .map(Member::storeId)
                 .toList();
     }
@@ -174,8 +173,8 @@ final class LogRepair {
     private void sendFetch(SalvagedTail tail, LogPosition last) {
         // A reply may be long and the connection slow, so other nodes are not asked for the same entries meanwhile.
         fetchDeadline = raft.now + raft.settings().electionMinNanos();
-        List<Long> others = others(); // Only nodes whose protocol version has the fetch request are asked.
-        if (!others.isEmpty() && raft.protocolMax >= 2) {
+        List<Long> others = others();
+        if (!others.isEmpty()) {
             asked = (asked + 1) % others.size();
             raft.send(
                     new FetchEntries(raft.self, others.get(asked), raft.term, last, tail.knownFrom(last.index() + 1)));

@@ -156,7 +156,7 @@ final class LogReplicator {
 
     /** A node that can't load its snapshot, or whose program is refused, stops before this is true, so it never becomes a voter. */
     private boolean hasAppliedItsJoin(PeerProgress peer) {
-        return !allSupportProtocol2() || (peer.applied != null && peer.applied.index() >= peer.lastIndexAtStart);
+        return peer.applied != null && peer.applied.index() >= peer.lastIndexAtStart;
     }
 
     /**
@@ -268,14 +268,14 @@ final class LogReplicator {
 
     /**
      * Of the voters that may take over the leadership, returns the one whose applied index is furthest beyond the given
-     * index; 0 if none is beyond it. A voter that does not report its applied index, as in protocol 1, is assumed to be
+     * index; 0 if none is beyond it. A voter that has not reported its applied index is assumed to be
      * one entry ahead.
      */
     long voterAheadOf(long index) {
         PeerProgress best = null;
         long furthest = index + 1;
         for (PeerProgress peer : peers) {
-            Applied reported = allSupportProtocol2() ? peer.applied : null;
+            Applied reported = peer.applied;
             long applied = reported == null ? index + 1 : reported.index();
             boolean isBetter = applied > furthest || (applied == furthest && (best == null || peer.match > best.match));
             if (isBetter && mayTakeOver(peer.peer)) {
@@ -428,26 +428,17 @@ final class LogReplicator {
     }
 
     private void sendAppend(PeerProgress peer, LogPosition previous, List<LogEntry> entries) {
-        // Only heartbeats carry the applied index. They are frequent enough, and entries must also reach a node that
-        // was downgraded and replies only now and then.
-        Applied applied = entries.isEmpty() && supportsProtocol2(peer) ? raft.applyScheduler.appliedReport() : null;
+        // Only heartbeats carry the applied index. They are frequent enough.
+        Applied applied = entries.isEmpty() ? raft.applyScheduler.appliedReport() : null;
         // A heartbeat may overtake entries, and then does not commit those entries on the peer.
         peer.announced = Math.min(raft.commit, Math.max(peer.match, previous.index() + entries.size()));
         raft.send(new Append(
                 raft.self, peer.peer, raft.term, peer.stream, round, previous, entries, raft.commit, applied));
     }
 
-    /**
-     * Whether messages to a peer may use protocol version 2. The configuration lists each member's versions, but a node
-     * may have been downgraded since, and only a quorum that understands its leader can correct the configuration. So
-     * an unresponsive peer is addressed in version 1.
-     */
-    boolean supportsProtocol2(PeerProgress peer) {
-        return allSupportProtocol2() && silentFor(peer) < raft.settings().electionMinNanos() / 2;
-    }
-
-    private boolean allSupportProtocol2() {
-        return raft.protocolMax >= 2 && raft.configuration().protocol() >= 2;
+    /** Whether a peer has answered within half an election timeout. */
+    boolean hasJustAnswered(PeerProgress peer) {
+        return silentFor(peer) < raft.settings().electionMinNanos() / 2;
     }
 
     void appendReply(AppendReply reply) {

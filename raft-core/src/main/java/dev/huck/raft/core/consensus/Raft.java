@@ -459,8 +459,7 @@ public final class Raft {
     }
 
     /**
-     * Returns the applied index that a peer has reported. It is only known to the leader of a cluster that uses version
-     * 2 of the protocol.
+     * Returns the applied index that a peer has reported. It is only known to the leader.
      *
      * @param peer store id
      * @return the peer's report; null if unknown

@@ -100,7 +100,7 @@ final class SnapshotTransfers {
      * that is sending the fewest snapshots, and this leader itself only as a last resort.
      */
     private long chooseSnapshotSource(PeerProgress peer) {
-        if (!raft.snapshotsFromMembers || !replicator.supportsProtocol2(peer) || mustSkipOldEntries(peer)) {
+        if (!raft.snapshotsFromMembers || !replicator.hasJustAnswered(peer) || mustSkipOldEntries(peer)) {
             return raft.self;
         }
         return replicator.peers.stream()
@@ -119,7 +119,7 @@ final class SnapshotTransfers {
                 && (raft.configuration().isVoter(member.peer) || replicator.hasEntryOfThisTerm(member))
                 && member.nonce == 0
                 && !isStalled(member)
-                && replicator.supportsProtocol2(member);
+                && replicator.hasJustAnswered(member);
     }
 
     /** Whether a member responds but stores no entries: its disk may hang, and then it can't read a snapshot either. */

@@ -57,7 +57,7 @@ public final class RaftEngine implements Node.Engine {
                 if (record == null) {
                     throw new HuckException.StartFailed("ERR " + NodeFile.LOST, null);
                 }
-                NodeStartup.checkOptions(options, record, copies.hasGroups());
+                NodeStartup.checkOptions(options, record);
                 BackupRestorer.checkExistingNode(disk, options, record);
             } else if (options.restore().isEmpty() && !disk.list("snapshots").isEmpty()) {
                 throw new HuckException.StartFailed("ERR " + NodeFile.MISSING, null);

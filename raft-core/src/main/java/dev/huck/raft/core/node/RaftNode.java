@@ -5,7 +5,6 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.admin.MemberInfo;
 import dev.huck.raft.api.admin.MemberReport;
 import dev.huck.raft.api.admin.PastEvent;
 import dev.huck.raft.api.admin.Role;
@@ -27,7 +26,6 @@ import dev.huck.runtime.group.GroupEngine;
 import dev.huck.runtime.group.GroupHost;
 import dev.huck.runtime.group.ReplicaSetup;
 import dev.huck.runtime.group.RunningReplica;
-import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.logging.EngineLogger;
 import dev.huck.runtime.machine.MachineSource;
 import dev.huck.runtime.machine.ReplicatedClientState;
@@ -378,19 +376,6 @@ public final class RaftNode extends AbstractNode {
         @Override
         public int maxReplicasPerNode() {
             return MAX_REPLICAS_PER_NODE;
-        }
-
-        @Override
-        public CompletionStage<Void> requireSupport() {
-            List<String> older = status().members().stream()
-                    .filter(member -> member.protocol().newest() < GroupDirectory.MIN_PROTOCOL)
-                    .map(MemberInfo::id)
-                    .toList();
-            return older.isEmpty()
-                    ? CompletableFuture.completedFuture(null)
-                    : CompletableFuture.failedFuture(new HuckException.Rejected(
-                            "ERR groups need all nodes to run a newer version of Huck: update "
-                                    + String.join(", ", older)));
         }
 
         @Override

@@ -231,12 +231,4 @@ class DelegatedSnapshotTransferTest {
         cluster.run(2000); // Run for several times the leader's reply timeout.
         assertEquals(1, reads(learner).size());
     }
-
-    @Test
-    void leaderSendsItsOwnSnapshotInProtocolOne() {
-        leader.runningRaft().protocolMax(1);
-        cluster.run(700);
-        assertFalse(reads(leader).isEmpty());
-        assertTrue(reads(learner).isEmpty());
-    }
 }

@@ -96,18 +96,6 @@ class GreyFailureTest {
     }
 
     @Test
-    void inProtocolOneAStalledLeaderTransfersLeadershipToTheLongestLog() {
-        cluster.run(300); // The nodes have reported their applied indexes so far, and stop doing so from here on.
-        cluster.hosts.values().forEach(host -> host.runningRaft().protocolMax(1));
-        ScriptedNode lagging = cluster.host(first.id == 1 ? 2 : 1);
-        lagging.slowDisk = true;
-        first.stuckMachine = true;
-        cluster.propose(first, "set");
-        cluster.run(THREE_TIMEOUTS_MILLIS / 2);
-        assertEquals(6 - first.id - lagging.id, leader().id);
-    }
-
-    @Test
     void leaderWhoseDiskHangsLosesLeadership() {
         first.slowDisk = true;
         cluster.propose(first, "set");

@@ -3,14 +3,11 @@ package dev.huck.raft.core.consensus;
 import static dev.huck.raft.core.consensus.ScriptedRaftCluster.MILLIS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.core.consensus.ScriptedRaftCluster.ScriptedNode;
-import dev.huck.runtime.cluster.ConfigurationChange;
-import dev.huck.runtime.cluster.Member.SupportedVersions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -222,23 +219,6 @@ class LeaderTimeoutsTest {
         assertFalse(raft.isResponsive(3));
         assertTrue(raft.isResponsive(1));
         assertFalse(raft.isResponsive(9), "it is no member");
-    }
-
-    @Test
-    void peerThatIsSilentForHalfTheMinimumElectionTimeoutIsAddressedInProtocolOne() {
-        peers.pass(200 * MILLIS, 2);
-        assertNotNull(peers.lastAppendTo(3).applied());
-        peers.pass(100 * MILLIS, 2);
-        assertNull(peers.lastAppendTo(3).applied());
-    }
-
-    @ParameterizedTest
-    @CsvSource({"2, 2, true", "1, 2, false", "2, 1, false"})
-    void heartbeatsReportTheAppliedIndexOnlyIfAllMembersHaveProtocolTwo(int own, int other, boolean reports) {
-        raft.protocolMax(own);
-        peers.change(new ConfigurationChange.Update(3, "host:3", new SupportedVersions(1, other, 1, 1)));
-        peers.pass(100 * MILLIS);
-        assertEquals(reports, peers.lastAppendTo(2).applied() != null);
     }
 
     /** The entry of 12,096 bytes gets one more millisecond. */

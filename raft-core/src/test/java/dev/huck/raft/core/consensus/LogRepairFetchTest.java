@@ -6,9 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.runtime.cluster.Member;
-import dev.huck.runtime.cluster.Member.SupportedVersions;
-import dev.huck.runtime.cluster.Member.VotingStatus;
 import dev.huck.runtime.message.RaftMessage.FetchEntries;
 import dev.huck.runtime.message.RaftMessage.FetchEntriesReply;
 import dev.huck.runtime.message.RaftMessage.RecoveryQuery;
@@ -88,29 +85,6 @@ class LogRepairFetchTest extends SingleNodeTestBase {
     private RecoveryQueryReply queryReply() {
         receive(new RecoveryQuery(2, 1, 3, 9));
         return only(sent(RecoveryQueryReply.class));
-    }
-
-    @Test
-    void nodeOfProtocolOneDoesNotFetch() {
-        startWithout(3L);
-        cluster.network.clear();
-        raft().protocolMax(1);
-        tickAfter(ELECTION_MIN);
-        assertEquals(List.of(), sent(FetchEntries.class));
-        raft().protocolMax(2);
-        tickAfter(ELECTION_MIN);
-        assertEquals(1, sent(FetchEntries.class).size());
-    }
-
-    @ParameterizedTest
-    @CsvSource({"1, 0", "2, 1"})
-    void onlyNodesThatKnowProtocolTwoAreAsked(int protocol, int requests) {
-        Member other = ScriptedRaftCluster.member(2, VotingStatus.VOTER);
-        configure(voters(1, 1)
-                .with(other.at(other.address(), new SupportedVersions(1, protocol, 1, 1)))
-                .at(1));
-        startWithout(3L);
-        assertEquals(requests, sent(FetchEntries.class).size());
     }
 
     @Test

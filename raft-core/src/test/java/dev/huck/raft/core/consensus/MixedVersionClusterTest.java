@@ -2,8 +2,6 @@ package dev.huck.raft.core.consensus;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.core.consensus.ScriptedRaftCluster.ScriptedNode;
@@ -14,13 +12,12 @@ import dev.huck.runtime.cluster.Member.SupportedVersions;
 import dev.huck.runtime.cluster.Member.VotingStatus;
 import dev.huck.runtime.cluster.RejectionReason;
 import dev.huck.runtime.message.RaftMessage;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests clusters whose members support different versions of the protocol and of the state machine's commands. */
 class MixedVersionClusterTest {
-    private static final SupportedVersions OLD = SupportedVersions.of(1, VersionRange.ONE);
+    private static final SupportedVersions OLD = SupportedVersions.of(6, VersionRange.ONE);
     private static final SupportedVersions NEW = SupportedVersions.of(0, new VersionRange(1, 2));
 
     /** Reports a member's supported versions to the current leader. */
@@ -31,39 +28,8 @@ class MixedVersionClusterTest {
         cluster.run(500);
     }
 
-    /** Returns the append messages that are sent during the next second. */
-    private static List<RaftMessage.Append> appends(ScriptedRaftCluster cluster) {
-        List<RaftMessage.Append> sent = new ArrayList<>();
-        cluster.drop = message -> {
-            if (message instanceof RaftMessage.Append append) {
-                sent.add(append);
-            }
-            return false;
-        };
-        cluster.run(1_000);
-        assertTrue(sent.size() > 10);
-        return sent;
-    }
-
     @Test
-    void leaderUsesOnlyTheProtocolVersionThatAllMembersSupport() {
-        ScriptedRaftCluster cluster = ScriptedRaftCluster.of(3).start();
-        cluster.elect();
-        for (RaftMessage.Append append : appends(cluster)) {
-            assertNotNull(append.applied());
-        }
-        reportVersions(cluster, 2, OLD);
-        for (RaftMessage.Append append : appends(cluster)) {
-            assertNull(append.applied());
-        }
-        reportVersions(cluster, 2, NEW);
-        for (RaftMessage.Append append : appends(cluster)) {
-            assertNotNull(append.applied());
-        }
-    }
-
-    @Test
-    void followerReportsItsAppliedIndexOnlyInProtocolTwo() {
+    void followerReportsItsAppliedIndex() {
         ScriptedRaftCluster cluster = ScriptedRaftCluster.of(3).start();
         ScriptedNode leader = cluster.elect();
         cluster.propose(leader, "a");
@@ -72,43 +38,6 @@ class MixedVersionClusterTest {
         RaftMessage.Applied applied = leader.runningRaft().appliedOf(follower);
         assertNotNull(applied);
         assertEquals(leader.runningRaft().appliedIndex(), applied.index());
-        reportVersions(cluster, follower, OLD);
-        cluster.drop = message -> {
-            if (message instanceof RaftMessage.AppendReply reply) {
-                assertNull(reply.applied());
-            }
-            return false;
-        };
-        cluster.run(500);
-    }
-
-    @Test
-    void nodeRestrictedToProtocolOneUsesItRegardlessOfTheConfiguration() {
-        ScriptedRaftCluster cluster = ScriptedRaftCluster.of(3).start();
-        cluster.hosts.values().forEach(host -> host.runningRaft().protocolMax(1));
-        cluster.elect();
-        for (RaftMessage.Append append : appends(cluster)) {
-            assertNull(append.applied());
-        }
-    }
-
-    @Test
-    void clusterKeepsALeaderWhenAMajorityIsDowngradedAtOnce() {
-        ScriptedRaftCluster cluster = ScriptedRaftCluster.of(3).start();
-        ScriptedNode leader = cluster.elect();
-        // Only the leader can read protocol version 2, although the configuration says that all members can.
-        cluster.drop = message -> message instanceof RaftMessage.Append append && append.applied() != null;
-        cluster.run(3_000);
-        for (long id = 1; id <= 3; id++) {
-            if (id != leader.id) {
-                reportVersions(cluster, id, OLD);
-            }
-        }
-        cluster.run(2_000);
-        assertEquals(1, cluster.elect().runningRaft().configuration().protocol());
-        cluster.propose(cluster.elect(), "b");
-        cluster.run(500);
-        assertEquals(List.of("b"), cluster.elect().commands());
     }
 
     @Test
@@ -161,7 +90,7 @@ class MixedVersionClusterTest {
                 new RaftEvent.ChangeMembers(
                         1,
                         ConfigurationChange.of(new ConfigurationChange.Update(
-                                1, "host:1", new Member.SupportedVersions(1, 4, 1, 3)))));
+                                1, "host:1", new Member.SupportedVersions(1, 6, 1, 3)))));
         driver.run(leader, 1_000);
         assertEquals(2, leader.configuration().machine());
         leader.machineMax(3);

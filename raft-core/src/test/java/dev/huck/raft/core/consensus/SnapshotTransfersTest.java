@@ -304,7 +304,7 @@ class SnapshotTransfersTest extends SingleNodeTestBase {
     /** Elects the node with a whole log, and lets the cluster use version 2 of the state machine. */
     private void leadWithWholeLog(boolean freshSnapshots) {
         List<Member> members = voters(1, 1, 2, 3).members().stream()
-                .map(member -> member.at(member.address(), new SupportedVersions(1, 2, 1, 2)))
+                .map(member -> member.at(member.address(), new SupportedVersions(1, 6, 1, 2)))
                 .toList();
         configure(new Configuration(1, members, SETTINGS, 2));
         node.start();
@@ -316,7 +316,7 @@ class SnapshotTransfersTest extends SingleNodeTestBase {
     /** Adds a learner with an empty log, whose program supports the state machine from the given version on. */
     private void join(int machineMin) {
         change(new ConfigurationChange.Add(
-                new Member(NEW, "new", "host:9", VotingStatus.LEARNER, new SupportedVersions(1, 2, machineMin, 2))));
+                new Member(NEW, "new", "host:9", VotingStatus.LEARNER, new SupportedVersions(1, 6, machineMin, 2))));
         reportEmptyLog(NEW);
     }
 

@@ -48,11 +48,9 @@ record Mix(
         int shards = oneOf(random, 0, 0, 0, 2, 3, 6);
         int nodes = shards == 0 ? oneOf(random, 3, 3, 3, 4, 5) : oneOf(random, 3, 3, 4, 4, 5);
         boolean clusterPorts = shards > 0 && random.nextInt(3) > 0;
-        int held = oneOf(random, 0, 0, 0, 0, 4, 5);
-        // The third release can't be followed, and Redis follows a shard only at that shard's port.
-        boolean followable = held != 4;
-        boolean redis = random.nextBoolean() && followable && (shards == 0 || clusterPorts);
-        int standby = followable ? oneOf(random, NO_STANDBY, NO_STANDBY, 0, shards) : NO_STANDBY;
+        int held = oneOf(random, 0, 0, 0, 0, 6, 6);
+        boolean redis = random.nextBoolean() && (shards == 0 || clusterPorts);
+        int standby = oneOf(random, NO_STANDBY, NO_STANDBY, 0, shards);
         Mix mix = new Mix(
                 seed,
                 nodes,

@@ -6,9 +6,7 @@ import dev.huck.harness.NodeProcess;
 import dev.huck.harness.ProgramResult;
 import dev.huck.harness.RepositoryPaths;
 import dev.huck.raft.testkit.cluster.Ports;
-import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,19 +14,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.zip.ZipFile;
 
 /** Starts the nodes that a mix describes, and any further server or tool, from one built checkout. */
 final class MixCluster implements AutoCloseable {
-    /** The clone's jars within a checkout. */
-    static final String CLONE_JARS = "example-clone/target/app/lib";
 
     static final int MAX_ELECTION_TIMEOUT_MILLIS = 2_000;
 
-    /** The releases in {@code testing/released}, by their newest protocol. */
-    private static final Map<Integer, String> RELEASES = Map.of(4, "a2a012d4", 5, "2201fff6");
+    /** Built by {@code testing/released/build-release}. */
+    private static final String RELEASE_JARS = "testing/released/target/231f4034/jars";
+
+    /** The clone's jars within a checkout. */
+    static final String CLONE_JARS = "example-clone/target/app/lib";
 
     private final Mix mix;
     private final Path checkout;
@@ -70,7 +66,7 @@ final class MixCluster implements AutoCloseable {
             Files.createDirectories(backupFolder());
         }
         if (mix.heldProtocol() != 0) {
-            List<String> release = releaseCommand(RELEASES.get(mix.heldProtocol()));
+            List<String> release = releaseCommand();
             cluster.customizeWith(node -> node.program(release));
             grow();
             for (NodeProcess node : cluster.nodes()) {
@@ -123,28 +119,17 @@ final class MixCluster implements AutoCloseable {
         }
     }
 
-    /** Returns the command that starts a release's clone, with the third-party libraries of the checkout. */
-    private List<String> releaseCommand(String release) throws IOException {
+    /** Returns the command that starts the release's clone. */
+    private List<String> releaseCommand() throws IOException {
+        Path jars = RepositoryPaths.resolve(RELEASE_JARS);
+        if (!Files.isDirectory(jars)) {
+            throw new IOException("first run testing/released/build-release 231f4034");
+        }
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of(jvmFlags(mix.heapMegabytes()).split(" ")));
-        try (Stream<Path> libraries = Files.list(checkout.resolve(CLONE_JARS))) {
-            String classPath = Stream.concat(
-                            Stream.of(RepositoryPaths.resolve("testing/released/" + release + "/jars") + "/*"),
-                            libraries.map(Path::toString).filter(MixCluster::isLibrary))
-                    .collect(Collectors.joining(File.pathSeparator));
-            command.addAll(List.of("-cp", classPath, "dev.huck.example.clone.Clone"));
-        }
+        command.addAll(List.of("-cp", jars + "/*", "dev.huck.example.clone.Clone"));
         return command;
-    }
-
-    /** Lua's native libraries are in a jar of Huck's own, whose classes those of the release hide. */
-    private static boolean isLibrary(String jar) {
-        try (ZipFile zip = new ZipFile(jar)) {
-            return zip.getEntry("dev/huck/") == null || jar.contains("/script-lua-");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /** Starts a cluster of one node beside the mix's cluster, and waits until it is ready. */

@@ -63,7 +63,6 @@ class MixTest {
         for (Mix mix : draw(2_000, ALL)) {
             boolean followed = mix.redis() || mix.hasStandby();
             boolean moves = mix.moves() || mix.faults().contains(CampaignFaultKind.MOVE_SHARDS);
-            assertFalse(followed && mix.heldProtocol() == 4, mix::toString);
             assertFalse(mix.redis() && mix.shards() > 0 && !mix.clusterPorts(), mix::toString);
             assertFalse(moves && (mix.shards() == 0 || mix.nodes() == 3), mix::toString);
             assertFalse(

@@ -49,19 +49,18 @@ class ReconfigurationIT {
 
     @Test
     void rollingRestartUpgradesPeerProtocolWhileClientWrites() throws Exception {
-        try (ClusterProcesses cluster = new ClusterProcesses(folder, "--protocol-max", "1").grow(3)) {
-            cluster.awaitConfig("protocol", 1L);
+        try (ClusterProcesses cluster = new ClusterProcesses(folder, "--protocol-max", "6").grow(3)) {
+            cluster.awaitConfig("protocol", 6L);
             try (BackgroundKeyWriter writer = new BackgroundKeyWriter("live:", cluster::nodes)) {
                 writer.awaitAcknowledgedSince(System.nanoTime());
                 for (NodeProcess node : List.copyOf(cluster.nodes())) {
-                    assertEquals(1L, config(cluster.awaitLeader(), "protocol"), "until the last node is upgraded");
+                    assertEquals(6L, config(cluster.awaitLeader(), "protocol"), "until the last node is upgraded");
                     assertEquals(0, node.terminate(), node.stderr());
                     node.withoutOption("--protocol-max").start();
                     cluster.awaitCaughtUp();
                     writer.awaitAcknowledgedSince(System.nanoTime());
                 }
                 cluster.awaitConfig("protocol", NEWEST_PROTOCOL);
-                // The new protocol is really in use: only it reports each member's applied index.
                 ClusterProcesses.await("every member's applied index", () -> {
                     List<?> members = (List<?>) config(cluster.awaitLeader(), "members");
                     for (Object member : members) {

@@ -288,14 +288,6 @@ class CommandThrowsErrorTest {
                 "a", send(0, "raft", "session", "do", session, 2, 2, "add", "a").asString());
     }
 
-    @Test
-    void clusterOfAnOlderProtocolDropsNothingAndRetriesOnALargeStack() {
-        start(1, options -> options.protocolMax(3));
-        Result reply = send(0, "recurse", "a", DEEP);
-        assertTrue(reply.toString().contains("UNKNOWN"), reply.toString());
-        awaitLetters("a", 1);
-    }
-
     private void start(int nodes, Consumer<Options.Builder> more) {
         cluster = TestCluster.of(nodes, LetterMachine::new)
                 .options(options -> more.accept(options.consistency(Consistency.HIGH)))

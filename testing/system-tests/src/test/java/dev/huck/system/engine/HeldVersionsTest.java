@@ -24,7 +24,6 @@ import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.api.admin.VersionStatus;
 import dev.huck.raft.core.node.RaftNode;
 import dev.huck.runtime.cluster.Member.SupportedVersions;
-import dev.huck.runtime.group.directory.GroupDirectory;
 import java.io.DataInput;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,8 +38,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Changes a cluster that {@code protocolMax} or {@code holdVersion} holds at version 2 of a program with three versions. Version 2 is neither the
@@ -95,10 +92,9 @@ class HeldVersionsTest {
         List.copyOf(nodes.keySet()).forEach(this::kill);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3, 4, 5})
-    void nodesJoinAndAreReadmittedWithoutRaisingTheVersions(int held) throws Exception {
-        startHeldNode(held);
+    @Test
+    void nodesJoinAndAreReadmittedWithoutRaisingTheVersions() throws Exception {
+        startHeldNode();
         join("b", NEW, protocol);
         join("unheld", NEW, 0);
         awaitVoters(3);
@@ -120,10 +116,9 @@ class HeldVersionsTest {
                 "the newest version", () -> node("a").status().configuration().machine() == NEW.newest());
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {4, 5})
-    void groupsAreCreatedAndMovedWithoutRaisingTheVersions(int held) throws Exception {
-        startHeldNode(held);
+    @Test
+    void groupsAreCreatedAndMovedWithoutRaisingTheVersions() throws Exception {
+        startHeldNode();
         join("b", NEW, protocol);
         join("unheld", NEW, 0);
         awaitVoters(3);
@@ -133,17 +128,14 @@ class HeldVersionsTest {
         assertHeld("b", "g", 2);
         done(node("a").groups().place("g", List.of("unheld")));
         assertHeld("unheld", "g", 3);
-        if (held >= GroupDirectory.EXTENDED_PROTOCOL) {
             Path backup = backUp("a");
             done(node("unheld").groups().restore("g", GroupRestore.from(backup).replacing()));
             assertHeld("unheld", "g", 4);
-        }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3, 4, 5})
-    void restoredClusterKeepsTheVersionsAndTakesNewNodes(int held) throws Exception {
-        startHeldNode(held);
+    @Test
+    void restoredClusterKeepsTheVersionsAndTakesNewNodes() throws Exception {
+        startHeldNode();
         assertHeld("a", Groups.DEFAULT, 1);
         Path backup = backUp("a");
         kill("a");
@@ -156,7 +148,7 @@ class HeldVersionsTest {
 
     @Test
     void readmissionOfAnUnfitProgramRemovesNoMember() throws Exception {
-        startHeldNode(4);
+        startHeldNode();
         join("b", NEW, protocol);
         join("c", NEW, protocol);
         awaitVoters(3);
@@ -173,7 +165,7 @@ class HeldVersionsTest {
 
     @Test
     void holdKeepsTheProtocolTooWhenItsNodesAreReplacedOrRestored() throws Exception {
-        startHeldNode(5);
+        startHeldNode();
         assertRaiseRefused("node a has the option --protocol-max");
         restart("a", NEW, options -> options.holdVersion(true));
         assertHeld("a", Groups.DEFAULT, 1);
@@ -223,12 +215,12 @@ class HeldVersionsTest {
     }
 
     /** Creates the cluster with the old program, and upgrades its only node. */
-    private void startHeldNode(int held) throws Exception {
-        protocol = held;
+    private void startHeldNode() throws Exception {
+        protocol = SupportedVersions.OLDEST_PROTOCOL;
         start("a", "a", OLD, options -> {});
         restart("a", NEW, protocol);
         Await.until(
-                "the held protocol", () -> node("a").status().configuration().protocol() == held);
+                "the held protocol", () -> node("a").status().configuration().protocol() == protocol);
     }
 
     private void join(String id, VersionRange versions, int protocolMax) throws Exception {

@@ -281,11 +281,6 @@ class ReplicaComparisonTest {
 
     @Test
     void commandSaysWhyItCannotCompare() {
-        try (TestCluster cluster = TestCluster.of(2, this::unreliableBank)
-                .options(options -> options.protocolMax(5))
-                .start()) {
-            assertContains(compare(cluster.node(0)), "needs peer protocol 6");
-        }
         try (TestCluster cluster = TestCluster.of(1, () -> new Bank(() -> 1) {
                     @Override
                     public Optional<ComparableState> comparableState() {

@@ -9,8 +9,6 @@ import java.time.Duration;
  * @param end the default group's replicated time by which all of them have expired
  */
 public record FormerLeases(long seconds, long end) {
-    /** The first version of the peer protocol in which the directory records leases. */
-    public static final int MIN_PROTOCOL = 6;
 
     /** How long the removal of a group may take. The group renews its leases meanwhile, but grants no new ones. */
     public static final Duration REMOVAL_TIME = Duration.ofSeconds(15);

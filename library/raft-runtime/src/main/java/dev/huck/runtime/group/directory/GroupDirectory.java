@@ -40,12 +40,6 @@ public record GroupDirectory(
     public static final GroupDirectory EMPTY =
             new GroupDirectory(1, new TreeMap<>(), new TreeSet<>(), false, 0, ShardTable.NONE, new TreeMap<>());
 
-    /** The first version of the peer protocol with groups. */
-    public static final int MIN_PROTOCOL = 4;
-
-    /** The first version of the peer protocol in which the directory has the attributes of nodes, and names a group's backup. */
-    public static final int EXTENDED_PROTOCOL = 5;
-
     /** The number of voters in the default group of a cluster that {@linkplain #choosesVoters chooses them}. */
     public static final int MAX_VOTERS = 5;
 

@@ -1,6 +1,5 @@
 package dev.huck.runtime.group.env;
 
-import dev.huck.runtime.group.directory.GroupDirectory;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
@@ -10,6 +9,9 @@ import java.util.function.Consumer;
  * the cluster id (8) and the group id (8). Negative group ids mark the frames that belong to no group.
  */
 public final class GroupFrames {
+    /** The version that the header names. */
+    public static final int VERSION = 4;
+
     /** The group id of a bundle, whose header is followed by frames with their lengths (4 bytes each). */
     public static final long BUNDLE = -1;
 
@@ -29,7 +31,7 @@ public final class GroupFrames {
     }
 
     public static ByteBuffer putHeader(ByteBuffer out, long clusterId, long groupId) {
-        return out.putShort((short) GroupDirectory.MIN_PROTOCOL)
+        return out.putShort((short) VERSION)
                 .putLong(clusterId)
                 .putLong(groupId);
     }

@@ -14,7 +14,6 @@ import dev.huck.runtime.env.EventThread;
 import dev.huck.runtime.env.FoundingTime;
 import dev.huck.runtime.env.NodeEnvironment;
 import dev.huck.runtime.env.ReplicaIdentity;
-import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.process.ProcessResources;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -98,7 +97,7 @@ public final class ReplicaEnvironment implements NodeEnvironment {
     public VersionLimit versionLimit() {
         ConfigurationInfo inUse = cluster.get().configuration();
         return new VersionLimit(
-                Math.max(GroupDirectory.MIN_PROTOCOL, inUse.protocol()),
+                inUse.protocol(),
                 identity.kind().equals(Groups.DEFAULT) ? inUse.machine() : VersionLimit.UNLIMITED);
     }
 

@@ -40,11 +40,6 @@ public final class DirectoryClient {
         return runner.directory().settings();
     }
 
-    /** Returns the newest version of the peer protocol that all nodes speak. */
-    public int protocol() {
-        return runner.directory().protocol();
-    }
-
     /** Returns the default group, whose members are the cluster's nodes. */
     public ClusterAdmin cluster() {
         return context.cluster();

@@ -18,7 +18,6 @@ public final class NodeRegistration {
     private final Options options;
     private final DirectoryClient directory;
     private final BackgroundStep step;
-    private boolean hasReportedOlderNodes;
 
     public NodeRegistration(Options options, DirectoryClient directory, Runnable wake) {
         this.options = options;
@@ -43,12 +42,6 @@ public final class NodeRegistration {
         if (isRecorded || !step.isIdle()) {
             return;
         }
-        if (directory.protocol() >= GroupDirectory.EXTENDED_PROTOCOL) {
             step.start(directory.write(DirectoryCommands.node(self, wanted)));
-        } else if (isNeeded(options) && !hasReportedOlderNodes) {
-            hasReportedOlderNodes = true;
-            LOG.warn(
-                    "--zone and --leader-priority take effect once all nodes run this version, without --protocol-max");
-        }
     }
 }

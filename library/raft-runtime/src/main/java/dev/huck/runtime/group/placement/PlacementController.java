@@ -141,8 +141,7 @@ public final class PlacementController {
             memberCount = members.size();
             memberCountSince = directory.now();
         }
-        boolean usesZones = (current.hasZones() || options.zone().isPresent())
-                && directory.protocol() >= GroupDirectory.EXTENDED_PROTOCOL;
+        boolean usesZones = current.hasZones() || options.zone().isPresent();
         return usesZones
                 && directory.now() - memberCountSince
                         < ZONE_ELECTION_TIMEOUTS * directory.settings().electionMaxNanos()

@@ -52,7 +52,6 @@ final class VoterController {
                 .map(member -> new VoterPlanner.Member(member.id(), member.voter(), observe(member, status)))
                 .toList();
         if (current.choosesVoters(members.size())
-                && directory.protocol() >= GroupDirectory.EXTENDED_PROTOCOL
                 && GroupLeaderAgent.isStable(status)
                 && !status.configuration().planned()
                 && step.isIdle()) {

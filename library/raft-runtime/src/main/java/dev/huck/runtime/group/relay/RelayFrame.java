@@ -1,7 +1,6 @@
 package dev.huck.runtime.group.relay;
 
 import dev.huck.runtime.entry.Checksums;
-import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.group.env.GroupFrames;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -68,7 +67,7 @@ record RelayFrame(
         long sequence = in.getLong();
         long acknowledged = in.getLong();
         int length = Short.toUnsignedInt(in.getShort());
-        if (version != GroupDirectory.MIN_PROTOCOL || type >= TYPES.size() || length > in.remaining()) {
+        if (version != GroupFrames.VERSION || type >= TYPES.size() || length > in.remaining()) {
             return null;
         }
         String sender = new String(frame, in.position(), length, StandardCharsets.UTF_8);

@@ -19,9 +19,6 @@ final class DiscoveredPeers {
     /** A node is forgotten after ten discovery rounds without an answer. */
     private static final long EXPIRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** The first version of the peer protocol in which nodes introduce themselves. */
-    private static final int MIN_BOOTSTRAP_PROTOCOL = 3;
-
     private static final int MAX_PEERS = 256;
     private static final int MAX_GOSSIPED_ADDRESSES = 100;
 
@@ -131,10 +128,6 @@ final class DiscoveredPeers {
     /** Returns the reason why the discovered nodes can't bootstrap a cluster together; null if they can. */
     @Nullable
     String obstacle() {
-        if (self.versions().protocolMax() < MIN_BOOTSTRAP_PROTOCOL) {
-            return "this node is limited to version " + self.versions().protocolMax()
-                    + " of the peer protocol, which can't form a cluster: start it without --protocol-max";
-        }
         Set<String> names = new HashSet<>(Set.of(self.nodeId()));
         for (DiscoveredPeer node : candidates()) {
             Member other = Objects.requireNonNull(node.introduction()).member();

@@ -3,7 +3,6 @@ package dev.huck.raft.core.replica.loop;
 import dev.huck.raft.core.replica.monitor.ClockMessenger;
 import dev.huck.raft.core.replica.monitor.RaftStatusView;
 import dev.huck.raft.core.replica.wire.PeerEnvelope;
-import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.message.BootstrapAnnouncement;
 import dev.huck.runtime.message.DigestMessage;
 import dev.huck.runtime.message.ForwardingMessage;
@@ -47,10 +46,6 @@ final class PeerMessageRouter implements PeerMessage.Handler {
     @Override
     public void on(JoinMessage.JoinRequest request) {
         group.bootstrap.onMessageFrom(sender, envelope.clusterId());
-        if (group.file.hasGroups() && request.member().versions().protocolMax() < GroupDirectory.MIN_PROTOCOL) {
-            group.membershipRequests.refuseWithoutGroups(request.member());
-            return;
-        }
         // If the request was forwarded, the forwarding node has already verified its sender.
         if (request.forwarded()
                 || group.incarnations.isAuthentic(envelope, request.member().storeId(), group.raft.configuration())) {

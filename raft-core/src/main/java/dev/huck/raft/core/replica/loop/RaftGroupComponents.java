@@ -221,7 +221,7 @@ final class RaftGroupComponents {
                 cluster::reportedMetrics,
                 host.environment().wallNanos());
         this.clocks = replica == null
-                ? new ClockMessenger(environment, thread, peers, raft, host.clock(), versions.protocolMax())
+                ? new ClockMessenger(environment, thread, peers, raft, host.clock())
                 : null;
         this.peerTransports = new PeerTransportCaller(host, thread, peers, machine::appliedIndex);
         this.shutdown = new GracefulShutdown(

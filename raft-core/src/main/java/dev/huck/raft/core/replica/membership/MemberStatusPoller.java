@@ -106,7 +106,7 @@ public final class MemberStatusPoller {
         } else {
             long number = ++lastCallId;
             metricsRequests.put(number, new MetricsRequest(found.get(), future));
-            peers.send(address, 0, new StatusRequest(number, configuration.protocol() >= 3));
+            peers.send(address, 0, new StatusRequest(number, true));
             thread.schedule(TIMEOUT_NANOS, () -> {
                 metricsRequests.remove(number);
                 future.complete(Optional.empty());

@@ -45,8 +45,6 @@ import org.slf4j.Logger;
  */
 public final class MembershipRequestHandler {
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
-    /** The first version of the peer protocol in which nodes confirm their requests. */
-    private static final int MIN_CONFIRM_PROTOCOL = 3;
 
     private static final long INVITE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -162,11 +160,8 @@ public final class MembershipRequestHandler {
             return;
         }
         LogPosition basis = new LogPosition(view.configuration().index(), view.term());
-        int protocol =
-                Math.min(newcomer.versions().protocolMax(), self.versions().protocolMax());
-        if (protocol >= MIN_CONFIRM_PROTOCOL && !request.basis().equals(basis)) {
-            String summary = protocol >= ProgramSummary.MIN_PROTOCOL ? program.encode() : "";
-            peers.send(newcomer.address(), 0, new ConfirmJoin(newcomer.storeId(), basis, summary));
+        if (!request.basis().equals(basis)) {
+            peers.send(newcomer.address(), 0, new ConfirmJoin(newcomer.storeId(), basis, program.encode()));
             return;
         }
         if (existing != null && newcomer.votingStatus() != VotingStatus.VOTER) {
@@ -194,14 +189,6 @@ public final class MembershipRequestHandler {
             LOG.info("received add peer request from {}", newcomer.address());
         }
         admit(newcomer, step(newcomer, view.configuration()));
-    }
-
-    /** Refuses a node whose build has no groups, because it could not apply this cluster's log. */
-    public void refuseWithoutGroups(Member newcomer) {
-        String error = "ERR this cluster has groups, which the node at " + newcomer.address()
-                + " does not support: start it with the build that the others run";
-        reply(newcomer, false, error);
-        onInvitationDeclined(new JoinReply(newcomer.storeId(), false, error), newcomer.address());
     }
 
     /** Returns other members with the same id or address as the new node. */
@@ -333,7 +320,6 @@ public final class MembershipRequestHandler {
                 .filter(member -> !member.equals(newcomer) && member.votingStatus() != VotingStatus.LEARNER)
                 .count();
         return voters >= GroupDirectory.MAX_VOTERS
-                && joined.protocol() >= GroupDirectory.EXTENDED_PROTOCOL
                 && hasGroups.getAsBoolean();
     }
 

@@ -10,7 +10,6 @@ import dev.huck.runtime.cluster.Member;
 import dev.huck.runtime.env.ClusterClock;
 import dev.huck.runtime.env.EventThread;
 import dev.huck.runtime.env.NodeEnvironment;
-import dev.huck.runtime.message.MemberStatusMessage;
 import dev.huck.runtime.message.MemberStatusMessage.StatusReply;
 import dev.huck.runtime.message.MemberStatusMessage.StatusRequest;
 import java.util.Map;
@@ -28,24 +27,20 @@ public final class ClockMessenger implements ClockPoller.Cluster {
     private final PeerMessenger peers;
     private final Raft raft;
     private final ClusterClock clock;
-    private final boolean isSupported;
     private final ClockPoller poller;
 
     /** The members of the cluster that this node is about to create. */
     private Configuration planned = Configuration.EMPTY;
 
-    /** @param protocolMax the newest version of the protocol that this node may use */
     public ClockMessenger(
             NodeEnvironment environment,
             EventThread thread,
             PeerMessenger peers,
             Raft raft,
-            ClusterClock clock,
-            int protocolMax) {
+            ClusterClock clock) {
         this.peers = peers;
         this.raft = raft;
         this.clock = clock;
-        this.isSupported = protocolMax >= MemberStatusMessage.STATISTICS_PROTOCOL;
         long firstRound = MARK | ((environment.nanoTime() ^ environment.wallNanos() >> 8) & ROUND_BITS >> 1);
         this.poller = new ClockPoller(environment, thread, this, clock, firstRound);
     }
@@ -79,11 +74,6 @@ public final class ClockMessenger implements ClockPoller.Cluster {
     }
 
     @Override
-    public boolean comparesClocks() {
-        return isSupported;
-    }
-
-    @Override
     public long newestWallStamp() {
         return raft.newestWallStamp();
     }
@@ -100,7 +90,7 @@ public final class ClockMessenger implements ClockPoller.Cluster {
 
     /** Tells another node this node's clock. */
     public void onRequest(StatusRequest request, String sender, Role role) {
-        Map<String, Long> times = isSupported ? poller.report().encode() : Map.of();
+        Map<String, Long> times = poller.report().encode();
         peers.send(sender, 0, new StatusReply(request.call(), raft.storeId(), role, times));
     }
 

@@ -46,7 +46,7 @@ public final class PeerMessenger {
     private final String address;
     private final Transport transport;
     /** The newest protocol version that this node supports, or is limited to. */
-    private volatile int protocolMax = 1;
+    private volatile int protocolMax = Member.SupportedVersions.OLDEST_PROTOCOL;
 
     /** Returns the recorded run id of a store; 0 for none. */
     private volatile LongUnaryOperator heard = store -> 0;
@@ -237,6 +237,13 @@ public final class PeerMessenger {
         }
         Long from = sender(envelope.message());
         if (from != null) {
+            if (isFromOldRelease(from, frame, envelope.message())) {
+                refuse(
+                        envelope.senderAddress(),
+                        "messages of a node from before Huck 1.0, or held below protocol 6: stop all nodes before you"
+                                + " upgrade them, or upgrade the cluster to 1.0.0 first");
+                return true;
+            }
             if (envelope.receiver() != self) {
                 CoverageMark.MESSAGE_FOR_OTHER_STORE.reach();
                 refuse(
@@ -280,6 +287,11 @@ public final class PeerMessenger {
             return consensus.from();
         }
         return message instanceof ForwardingMessage forwarding ? forwarding.from() : null;
+    }
+
+    private boolean isFromOldRelease(long from, byte[] frame, PeerMessage message) {
+        Member member = PeerCodec.hasOldForm(frame, message) ? configuration.member(from) : null;
+        return member != null && member.versions().protocolMax() < Member.SupportedVersions.OLDEST_PROTOCOL;
     }
 
     /** Logs a refusal once for each sender and reason. */

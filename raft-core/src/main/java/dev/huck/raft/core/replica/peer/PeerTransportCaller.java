@@ -42,7 +42,7 @@ public final class PeerTransportCaller {
     /** See {@link ClusterAdmin#askPeers}. */
     public CompletionStage<List<String>> askAll(Configuration configuration, Command command) {
         CompletionStage<List<String>> all = CompletableFuture.completedFuture(List.of());
-        if (configuration.protocol() < TransportMessage.MIN_PROTOCOL || configuration.member(peers.self()) == null) {
+        if (configuration.member(peers.self()) == null) {
             return all;
         }
         for (Member member : configuration.members()) {

@@ -18,7 +18,6 @@ import dev.huck.runtime.entry.LogEntryCodec;
 import dev.huck.runtime.env.FoundingTime;
 import dev.huck.runtime.env.NodeEnvironment;
 import dev.huck.runtime.env.ReplicaIdentity;
-import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.logging.EngineLogger;
 import dev.huck.runtime.snapshot.file.SnapshotStore.SnapshotInfo;
 import dev.huck.runtime.storage.DataDirectoryIncarnation;
@@ -85,7 +84,7 @@ public final class NodeStartup {
                     boot,
                     options.durability());
         }
-        checkOptions(options, record, file.hasGroups());
+        checkOptions(options, record);
         DataLossCause loss = detectLoss(record, boot, log);
         // Also start a new incarnation if the node knows no peers: then no peer has a recorded incarnation that a copy
         // could overtake.
@@ -107,13 +106,7 @@ public final class NodeStartup {
     }
 
     /** Refuses options that contradict the node file. */
-    public static void checkOptions(Options options, NodeRecord record, boolean hasGroups) {
-        if (hasGroups && options.protocolMax() != 0 && options.protocolMax() < GroupDirectory.MIN_PROTOCOL) {
-            throw new HuckException.StartFailed(
-                    "ERR this node's cluster has groups, which need protocol " + GroupDirectory.MIN_PROTOCOL
-                            + ": omit --protocol-max",
-                    null);
-        }
+    public static void checkOptions(Options options, NodeRecord record) {
         if (options.id().isPresent() && !options.id().get().equals(record.nodeId())) {
             throw new HuckException.StartFailed(
                     "ERR this directory belongs to node '" + record.nodeId() + "', not '"
@@ -232,7 +225,7 @@ public final class NodeStartup {
                 file.write(record);
             }
             long stamp = time.stampAfter(0);
-            long lead = first.protocol() >= LogEntryCodec.LEAD_PROTOCOL ? stamp - time.wall() : 0;
+            long lead = stamp - time.wall();
             byte[] payload = LogEntryCodec.withLead(LogEntryCodec.configuration(stamp, first), lead);
             store.append(List.of(new LogEntry(1, record.hardState().term(), payload)));
             store.sync();

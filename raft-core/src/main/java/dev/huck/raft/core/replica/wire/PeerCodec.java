@@ -1,5 +1,7 @@
 package dev.huck.raft.core.replica.wire;
 
+import dev.huck.runtime.entry.CommittedTerms;
+import dev.huck.runtime.message.RaftMessage;
 import dev.huck.runtime.cluster.Member;
 import dev.huck.runtime.entry.Checksums;
 import dev.huck.runtime.message.PeerMessage;
@@ -15,8 +17,14 @@ import java.util.List;
  * version can be told from damage.
  */
 public final class PeerCodec {
-    /** The newest version of the protocol; all versions from 1 on are understood. */
+
+    /** The newest version of the protocol. */
     public static final int NEWEST = Member.SupportedVersions.NEWEST_PROTOCOL;
+
+    private static final int OLDEST = Member.SupportedVersions.OLDEST_PROTOCOL;
+
+    /** Huck 1.0 expects the applied index in an append or its reply, unless the frame has this version. */
+    private static final int WITHOUT_APPLIED_INDEX = 1;
 
     private static final int CHECKSUM = 4;
     private static final int MIN_FRAME_BYTES = 2 + CHECKSUM;
@@ -24,7 +32,7 @@ public final class PeerCodec {
     private PeerCodec() {}
 
     /**
-     * Encodes an envelope in the oldest protocol version that can express it.
+     * Encodes an envelope.
      *
      * @throws IllegalArgumentException when the entries of an append do not follow each other
      * @throws ArithmeticException when it is longer than 2 GiB
@@ -87,8 +95,7 @@ public final class PeerCodec {
         PeerFrameReader in = new PeerFrameReader(frame, end);
         int version = in.u16();
         if (version < 1 || version > newest) {
-            throw new MalformedFrameException("protocol version " + version + " unknown; this node speaks "
-                    + (newest == 1 ? "1" : "1.." + newest));
+            throw new MalformedFrameException("protocol version " + version + " unknown; this node speaks up to " + newest);
         }
         long clusterId = in.i64();
         long groupId = in.i64();
@@ -96,7 +103,7 @@ public final class PeerCodec {
         String senderAddress = in.text();
         DataDirectoryIncarnation incarnation = new DataDirectoryIncarnation(in.i64(), in.i64());
         long heard = in.i64();
-        PeerMessage message = PeerMessageDecoder.read(in, version);
+        PeerMessage message = PeerMessageDecoder.read(in);
         if (in.remaining() > 0) {
             throw new MalformedFrameException("nonsense: " + in.remaining() + " bytes after the message");
         }
@@ -104,7 +111,7 @@ public final class PeerCodec {
     }
 
     private static void write(PeerFrameWriter out, PeerEnvelope envelope) {
-        out.i16(PeerMessageDecoder.version(envelope.message()));
+        out.i16(version(envelope.message()));
         out.i64(envelope.clusterId());
         out.i64(envelope.groupId());
         out.i64(envelope.receiver());
@@ -113,5 +120,25 @@ public final class PeerCodec {
         out.i64(envelope.incarnation().run());
         out.i64(envelope.heard());
         envelope.message().handle(new PeerMessageEncoder(out));
+    }
+
+    /**
+     * Whether a node from before Huck 1.0 could have sent a frame, and this build could not. Huck 1.0 sends such frames too.
+     *
+     * @param frame the frame of the message
+     */
+    public static boolean hasOldForm(byte[] frame, PeerMessage message) {
+        return ByteBuffer.wrap(frame).getShort() < Math.min(OLDEST, version(message));
+    }
+
+    private static int version(PeerMessage message) {
+        if ((message instanceof RaftMessage.Append append && append.applied() == null)
+                || (message instanceof RaftMessage.AppendReply reply && reply.applied() == null)) {
+            return WITHOUT_APPLIED_INDEX;
+        }
+        return message instanceof RaftMessage.InstallSnapshot install
+                        && !install.committed().ends().isEmpty()
+                ? CommittedTerms.MIN_PROTOCOL
+                : OLDEST;
     }
 }

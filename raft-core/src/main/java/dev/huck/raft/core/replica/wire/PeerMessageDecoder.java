@@ -9,14 +9,11 @@ import dev.huck.runtime.cluster.EnumCodes;
 import dev.huck.runtime.cluster.Member;
 import dev.huck.runtime.cluster.Member.SupportedVersions;
 import dev.huck.runtime.cluster.Member.VotingStatus;
-import dev.huck.runtime.cluster.ProgramSummary;
 import dev.huck.runtime.entry.CommittedTerms;
 import dev.huck.runtime.entry.LogEntryCodec;
 import dev.huck.runtime.message.BootstrapAnnouncement;
 import dev.huck.runtime.message.DigestMessage;
 import dev.huck.runtime.message.DigestMessage.ChecksumReply.Progress;
-import dev.huck.runtime.message.ForwardingMessage;
-import dev.huck.runtime.message.ForwardingMessage.ForwardedCommand;
 import dev.huck.runtime.message.JoinMessage.ConfirmJoin;
 import dev.huck.runtime.message.JoinMessage.JoinInvitation;
 import dev.huck.runtime.message.JoinMessage.JoinReply;
@@ -51,7 +48,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes the part of a frame that {@link PeerMessageEncoder} writes, and defines the type codes of the messages. */
+/**
+ * Decodes the part of a frame that {@link PeerMessageEncoder} writes, and defines the type codes of the messages. Huck 1.0 leaves out
+ * the last fields of some messages if they have their defaults.
+ */
 final class PeerMessageDecoder {
     static final EnumCodes<Role> ROLE =
             new EnumCodes<>(List.of(Role.FOLLOWER, Role.CANDIDATE, Role.LEADER, Role.LEARNER, Role.SHUTDOWN));
@@ -101,72 +101,28 @@ final class PeerMessageDecoder {
 
     private PeerMessageDecoder() {}
 
-    /**
-     * Returns the oldest protocol version that can express the message, so that older nodes understand as many messages
-     * as possible.
-     */
-    static int version(PeerMessage message) {
-        if (message instanceof InstallSnapshot install
-                && !install.committed().ends().isEmpty()) {
-            return CommittedTerms.MIN_PROTOCOL;
-        }
-        if (message instanceof TransportMessage) {
-            return TransportMessage.MIN_PROTOCOL;
-        }
-        if (message instanceof DigestMessage.ChecksumRequest || message instanceof DigestMessage.ChecksumReply) {
-            return DigestMessage.CHECKSUM_PROTOCOL;
-        }
-        if (message instanceof ConfirmJoin question && !question.program().isEmpty()) {
-            return ProgramSummary.MIN_PROTOCOL;
-        }
-        if (message instanceof ForwardingMessage.CommandBatch batch
-                && batch.items().stream().anyMatch(item -> item.consistency() == ForwardedCommand.APPEND)) {
-            return ForwardedCommand.APPEND_PROTOCOL;
-        }
-        boolean two = message instanceof ServeChunk
-                || message instanceof ChunkUnavailable
-                || message instanceof FetchEntries
-                || message instanceof FetchEntriesReply
-                || (message instanceof InstallSnapshot install && isServed(install))
-                || (message instanceof Append append && append.applied() != null)
-                || (message instanceof AppendReply reply && reply.applied() != null)
-                || (message instanceof JoinRequest request && request.readmit());
-        boolean three = message instanceof BootstrapAnnouncement
-                || message instanceof ConfirmJoin
-                || (message instanceof JoinRequest request && !request.basis().equals(LogPosition.START))
-                || (message instanceof ForwardingMessage.CommandBatch commands
-                        && commands.items().stream().anyMatch(item -> item.rank() != 0))
-                || message instanceof ForwardingMessage.ClientDisconnected
-                || message instanceof ForwardingMessage.OutstandingCommands
-                || (message instanceof MemberStatusMessage.StatusRequest question && question.detailed())
-                || (message instanceof MemberStatusMessage.StatusReply answer
-                        && !answer.statistics().isEmpty())
-                || (message instanceof DigestMessage.DigestReport report && report.wallNanos() != 0);
-        return three ? 3 : two ? 2 : 1;
-    }
-
-    static PeerMessage read(PeerFrameReader in, int version) throws MalformedFrameException {
+    static PeerMessage read(PeerFrameReader in) throws MalformedFrameException {
         byte type = in.i8();
         return switch (type) {
             case JOIN_REQUEST ->
                 new JoinRequest(
                         member(in),
                         in.bool(),
-                        version >= 2 && in.bool(),
-                        version >= 3 ? in.position() : LogPosition.START);
+                        in.remaining() > 0 && in.bool(),
+                        in.remaining() > 0 ? in.position() : LogPosition.START);
             case CONFIRM_JOIN ->
-                new ConfirmJoin(in.i64(), in.position(), version >= ProgramSummary.MIN_PROTOCOL ? in.text() : "");
+                new ConfirmJoin(in.i64(), in.position(), in.remaining() > 0 ? in.text() : "");
             case JOIN_REPLY -> new JoinReply(in.i64(), in.bool(), in.text());
             case INVITATION -> new JoinInvitation(in.text(), in.bool());
             case BOOTSTRAP_ANNOUNCEMENT ->
                 new BootstrapAnnouncement(in.bool(), in.text(), in.i32(), member(in), in.i64(), texts(in));
-            case STATUS_REQUEST -> new MemberStatusMessage.StatusRequest(in.i64(), version >= 3 && in.bool());
+            case STATUS_REQUEST -> new MemberStatusMessage.StatusRequest(in.i64(), in.remaining() > 0 && in.bool());
             case STATUS_REPLY ->
                 new MemberStatusMessage.StatusReply(
-                        in.i64(), in.i64(), in.coded(ROLE, "a role"), version >= 3 ? statistics(in) : Map.of());
+                        in.i64(), in.i64(), in.coded(ROLE, "a role"), in.remaining() > 0 ? statistics(in) : Map.of());
             case OUTDATED -> new OutdatedIncarnation(in.i64(), in.i64(), in.i64(), in.i64());
             case DIGEST_REPORT ->
-                new DigestMessage.DigestReport(in.i64(), in.i64(), in.i64(), version >= 3 ? in.i64() : 0);
+                new DigestMessage.DigestReport(in.i64(), in.i64(), in.i64(), in.remaining() > 0 ? in.i64() : 0);
             case DIGEST_REQUEST -> new DigestMessage.DigestRequest(in.i64(), in.i64());
             case DIGEST_REPLY ->
                 new DigestMessage.DigestReply(in.i64(), in.i64(), in.i64(), in.i64(), in.i64(), in.i64());
@@ -177,14 +133,12 @@ final class PeerMessageDecoder {
             case TRANSPORT_REQUEST ->
                 new TransportMessage.TransportRequest(in.i64(), ForwardingCodec.command(in.bytes()));
             case TRANSPORT_REPLY -> new TransportMessage.TransportReply(in.i64(), in.text());
-            default -> ForwardingCodec.knows(type) ? ForwardingCodec.read(type, in) : consensus(type, in, version);
+            default -> ForwardingCodec.knows(type) ? ForwardingCodec.read(type, in) : consensus(type, in);
         };
     }
 
-    private static RaftMessage consensus(byte type, PeerFrameReader in, int version) throws MalformedFrameException {
-        boolean known = (type >= PRE_VOTE && type <= READ_INDEX_REPLY)
-                || (type >= SERVE_CHUNK && type <= FETCH_ENTRIES_REPLY && version >= 2);
-        if (!known) {
+    private static RaftMessage consensus(byte type, PeerFrameReader in) throws MalformedFrameException {
+        if (type < PRE_VOTE || type > FETCH_ENTRIES_REPLY) {
             throw new MalformedFrameException("message type " + type + " unknown");
         }
         long from = in.i64();
@@ -195,7 +149,7 @@ final class PeerMessageDecoder {
             case PRE_VOTE_REPLY -> new PreVoteReply(from, to, term, in.bool(), in.position());
             case REQUEST_VOTE -> new RequestVote(from, to, term, in.position(), in.bool());
             case VOTE_REPLY -> new VoteReply(from, to, term, in.bool());
-            case APPEND -> append(from, to, term, in, version);
+            case APPEND -> append(from, to, term, in);
             case APPEND_REPLY ->
                 new AppendReply(
                         from,
@@ -208,8 +162,8 @@ final class PeerMessageDecoder {
                         in.i64(),
                         in.position(),
                         in.i64(),
-                        applied(in, version));
-            case INSTALL_SNAPSHOT -> install(from, to, term, in, version);
+                        applied(in));
+            case INSTALL_SNAPSHOT -> install(from, to, term, in);
             case SERVE_CHUNK ->
                 new ServeChunk(from, to, term, in.i64(), in.i64(), in.i64(), in.position(), in.i64(), in.i64());
             case CHUNK_UNAVAILABLE -> new ChunkUnavailable(from, to, term, in.i64(), in.i64(), in.bool());
@@ -233,14 +187,7 @@ final class PeerMessageDecoder {
         };
     }
 
-    static boolean isServed(InstallSnapshot message) {
-        return message.leader() != message.from();
-    }
-
-    /**
-     * Decodes a snapshot chunk. Version 2 appends the leader's store id, and version 7 the sender's committed terms.
-     */
-    private static InstallSnapshot install(long from, long to, long term, PeerFrameReader in, int version)
+    private static InstallSnapshot install(long from, long to, long term, PeerFrameReader in)
             throws MalformedFrameException {
         long stream = in.i64();
         long round = in.i64();
@@ -248,27 +195,27 @@ final class PeerMessageDecoder {
         long total = in.i64();
         long offset = in.i64();
         byte[] bytes = in.bytes();
-        long leader = version < 2 ? from : in.i64();
+        long leader = in.remaining() == 0 ? from : in.i64();
         List<LogPosition> ends = new ArrayList<>();
-        for (int left = version < CommittedTerms.MIN_PROTOCOL ? 0 : in.u16(); left > 0; left--) {
+        for (int left = in.remaining() == 0 ? 0 : in.u16(); left > 0; left--) {
             ends.add(in.position());
         }
         return new InstallSnapshot(
                 from, to, term, leader, stream, round, position, total, offset, bytes, new CommittedTerms(ends));
     }
 
-    private static @Nullable Applied applied(PeerFrameReader in, int version) throws MalformedFrameException {
-        return version < 2 ? null : new Applied(in.i64(), in.i64());
+    private static @Nullable Applied applied(PeerFrameReader in) throws MalformedFrameException {
+        return in.remaining() == 0 ? null : new Applied(in.i64(), in.i64());
     }
 
-    private static Append append(long from, long to, long term, PeerFrameReader in, int version)
+    private static Append append(long from, long to, long term, PeerFrameReader in)
             throws MalformedFrameException {
         long stream = in.i64();
         long round = in.i64();
         LogPosition previous = in.position();
         long commit = in.i64();
         List<LogEntry> entries = entries(previous, in);
-        return new Append(from, to, term, stream, round, previous, entries, commit, applied(in, version));
+        return new Append(from, to, term, stream, round, previous, entries, commit, applied(in));
     }
 
     private static List<LogEntry> entries(LogPosition previous, PeerFrameReader in) throws MalformedFrameException {

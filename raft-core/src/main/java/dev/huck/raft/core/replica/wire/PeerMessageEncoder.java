@@ -4,7 +4,6 @@ import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.runtime.cluster.EnumCodes;
 import dev.huck.runtime.cluster.Member;
-import dev.huck.runtime.entry.CommittedTerms;
 import dev.huck.runtime.entry.LogEntryCodec;
 import dev.huck.runtime.message.BootstrapAnnouncement;
 import dev.huck.runtime.message.DigestMessage;
@@ -116,11 +115,8 @@ final class PeerMessageEncoder
         out.i64(m.total());
         out.i64(m.offset());
         out.bytes(m.bytes());
-        int version = PeerMessageDecoder.version(m);
-        if (version >= 2) {
-            out.i64(m.leader());
-        }
-        if (version >= CommittedTerms.MIN_PROTOCOL) {
+        out.i64(m.leader());
+        if (!m.committed().ends().isEmpty()) {
             out.i16(m.committed().ends().size());
             m.committed().ends().forEach(out::position);
         }
@@ -236,7 +232,6 @@ final class PeerMessageEncoder
         }
     }
 
-    /** Writes the applied index, which comes after all fields of protocol version 1. */
     private void applied(@Nullable Applied applied) {
         if (applied != null) {
             out.i64(applied.index());
@@ -251,13 +246,8 @@ final class PeerMessageEncoder
         out.i8(PeerMessageDecoder.JOIN_REQUEST);
         member(m.member());
         out.bool(m.forwarded());
-        boolean isConfirmed = !m.basis().equals(LogPosition.START);
-        if (m.readmit() || isConfirmed) {
-            out.bool(m.readmit());
-        }
-        if (isConfirmed) {
-            out.position(m.basis());
-        }
+        out.bool(m.readmit());
+        out.position(m.basis());
     }
 
     @Override
@@ -265,9 +255,7 @@ final class PeerMessageEncoder
         out.i8(PeerMessageDecoder.CONFIRM_JOIN);
         out.i64(m.storeId());
         out.position(m.basis());
-        if (!m.program().isEmpty()) {
-            out.text(m.program());
-        }
+        out.text(m.program());
     }
 
     @Override
@@ -310,9 +298,7 @@ final class PeerMessageEncoder
     public void on(MemberStatusMessage.StatusRequest m) {
         out.i8(PeerMessageDecoder.STATUS_REQUEST);
         out.i64(m.call());
-        if (m.detailed()) {
-            out.bool(true);
-        }
+        out.bool(m.detailed());
     }
 
     @Override
@@ -321,9 +307,7 @@ final class PeerMessageEncoder
         out.i64(m.call());
         out.i64(m.storeId());
         out.i8(PeerMessageDecoder.ROLE.of(m.role()));
-        if (!m.statistics().isEmpty()) {
-            namedValues(m.statistics());
-        }
+        namedValues(m.statistics());
     }
 
     private void namedValues(Map<String, Long> values) {
@@ -358,9 +342,7 @@ final class PeerMessageEncoder
         out.i64(m.storeId());
         out.i64(m.index());
         out.i64(m.digest());
-        if (m.wallNanos() != 0) {
-            out.i64(m.wallNanos());
-        }
+        out.i64(m.wallNanos());
     }
 
     @Override

@@ -109,13 +109,6 @@ class DiscoveredPeersTest {
     }
 
     @Test
-    void nodeLimitedToAProtocolWithoutIntroductionsCannotBootstrap() {
-        String obstacle =
-                String.valueOf(new DiscoveredPeers(member(1, "a", new SupportedVersions(1, 2, 1, 1)), 3).obstacle());
-        assertTrue(obstacle.startsWith("this node is limited to version 2"), obstacle);
-    }
-
-    @Test
     void nodeThatAdvertisesThisNodesAddressPreventsBootstrap() {
         discover(new Member(2, "b", "a:7481", VotingStatus.JOINING, SupportedVersions.CURRENT), 3);
         assertObstacle("another node says that it is at a:7481 too");

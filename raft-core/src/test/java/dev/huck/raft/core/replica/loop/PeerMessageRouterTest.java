@@ -1,8 +1,6 @@
 package dev.huck.raft.core.replica.loop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Groups;
@@ -30,15 +28,12 @@ import dev.huck.runtime.message.ForwardingMessage.LinkOpened;
 import dev.huck.runtime.message.ForwardingMessage.OpenLink;
 import dev.huck.runtime.message.ForwardingMessage.OutstandingCommands;
 import dev.huck.runtime.message.ForwardingMessage.ReplyBatch;
-import dev.huck.runtime.message.JoinMessage.JoinReply;
 import dev.huck.runtime.message.JoinMessage.JoinRequest;
 import dev.huck.runtime.message.RaftMessage;
 import dev.huck.runtime.message.TransportMessage.TransportReply;
 import dev.huck.runtime.message.TransportMessage.TransportRequest;
 import dev.huck.runtime.reply.ReplyCodec;
 import dev.huck.runtime.storage.DataDirectoryIncarnation;
-import dev.huck.runtime.storage.NodeFile;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -103,24 +98,6 @@ final class PeerMessageRouterTest {
         asking.receive(own + 1, 0, new TransportReply(call, "foreign"));
         asking.receive(own, 0, new TransportReply(call, "own"));
         assertEquals(List.of("own"), cluster.await(answers));
-    }
-
-    @Test
-    void clusterWithGroupsRefusesANodeWhoseBuildHasNone() throws IOException {
-        TestNode leader = cluster.start(1, Options.builder());
-        cluster.await(leader.node.shutdown());
-        try (NodeFile file = NodeFile.open(leader.disk)) {
-            file.markGroups();
-            file.write(file.record());
-        }
-        leader.start(Options.builder());
-        SupportedVersions old = new SupportedVersions(1, GroupDirectory.MIN_PROTOCOL - 1, 1, 1);
-        Member newcomer = new Member(9, "old", ManualCluster.address(9), VotingStatus.JOINING, old);
-        leader.receive(0, 0, new JoinRequest(newcomer, false, false));
-        cluster.run(0);
-        JoinReply reply = leader.sent(JoinReply.class).get(0);
-        assertFalse(reply.accepted());
-        assertTrue(reply.message().startsWith("ERR this cluster has groups"), reply.message());
     }
 
     /** The default group would admit it as a learner. */

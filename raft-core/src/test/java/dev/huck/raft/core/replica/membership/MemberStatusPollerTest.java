@@ -94,14 +94,6 @@ class MemberStatusPollerTest {
         assertEquals(List.of(), asked);
     }
 
-    @ParameterizedTest
-    @CsvSource({"2, false", "3, true"})
-    void metricsAreRequestedOnlyIfEveryMemberUnderstandsTheRequest(int protocol, boolean detailed) {
-        Member other = configuration.members().get(1).at("host:2", new Member.SupportedVersions(1, protocol, 1, 1));
-        poller.requestReport("host:2", configuration.with(other), Role.FOLLOWER, new CompletableFuture<>());
-        assertEquals(List.of(new StatusRequest(1, detailed)), sent);
-    }
-
     @Test
     void answerContainsTheMetricsOnlyIfTheyWereRequested() {
         poller.onQuestion(new StatusRequest(7, false), "host:2", Role.LEADER);

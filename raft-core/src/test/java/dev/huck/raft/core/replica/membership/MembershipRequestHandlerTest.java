@@ -91,8 +91,6 @@ class MembershipRequestHandlerTest {
         hasGroups = true;
         assertEquals(Member.VotingStatus.JOINING, admitted(4, joining(9)));
         assertEquals(Member.VotingStatus.LEARNER, admitted(5, joining(9)));
-        Member released = joining(9).at("host:9", new Member.SupportedVersions(1, 4, 1, 1));
-        assertEquals(Member.VotingStatus.JOINING, admitted(5, released));
     }
 
     private static Member member(long id) {
@@ -168,15 +166,8 @@ class MembershipRequestHandlerTest {
     }
 
     @Test
-    void nodeOfFirstReleaseIsNotAskedToConfirmItsJoinRequest() {
-        Member old = joining(9).at("host:9", new Member.SupportedVersions(1, 2, 1, 1));
-        handler.onJoinRequest(new JoinRequest(old, false, false), 0, viewWithLeader(1));
-        assertEquals(1, proposed.size());
-    }
-
-    @Test
     void requestToJoinOffersNoNewerVersionThanTheOneInUseEvenIfItIsRepeated() {
-        Member newcomer = joining(9).at("host:9", new Member.SupportedVersions(1, 2, 1, 3));
+        Member newcomer = joining(9).at("host:9", new Member.SupportedVersions(1, 6, 1, 3));
         Configuration current = two;
         for (int request = 0; request < 2; request++) {
             handler.onJoinRequest(new JoinRequest(newcomer, false, false), 0, viewWithLeader(1, current));
@@ -279,13 +270,6 @@ class MembershipRequestHandlerTest {
         String error = "ERR the configuration keeps this node's old address while it lists member n3 at host:3:"
                 + " start n3 at another address, or remove it if it is lost";
         assertEquals(new JoinReply(2, false, error), sent.get("host:3"));
-    }
-
-    @Test
-    void programIsNotNamedToANodeWhoseProtocolCannotExpressIt() {
-        Member released = joining(9).at("host:9", new Member.SupportedVersions(1, 4, 1, 1));
-        handler.onJoinRequest(new JoinRequest(released, false, false), 0, viewWithLeader(1));
-        assertEquals(Map.of("host:9", new ConfirmJoin(9, new LogPosition(1, 4), "")), sent);
     }
 
     /** Passes a confirmed join request to the leader of members 1 and 2. */

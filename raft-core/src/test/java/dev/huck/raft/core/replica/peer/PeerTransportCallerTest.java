@@ -90,9 +90,8 @@ class PeerTransportCallerTest {
     }
 
     @Test
-    void nobodyIsAskedByANonMemberOrInAnOlderProtocol() {
+    void nobodyIsAskedByANonMember() {
         assertEquals(List.of(), resultNow(caller.askAll(cluster(4, 2, 3), CLIENT_LIST)));
-        assertEquals(List.of(), resultNow(caller.askAll(cluster(3, 1, 2), CLIENT_LIST)));
         assertEquals(Map.of(), sent);
     }
 

@@ -11,7 +11,6 @@ import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.core.testing.NodeTestEnvironment;
-import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.storage.NodeFile;
 import dev.huck.runtime.storage.NodeRecord;
 import java.io.IOException;
@@ -60,23 +59,10 @@ class StartupOptionsTest {
     void directoryAcceptsOnlyTheIdOfItsNode() {
         NodeRecord named = lastRun(Durability.HIGH, true);
         assertDoesNotThrow(
-                () -> NodeStartup.checkOptions(Options.builder().id("n").build(), named, false));
+                () -> NodeStartup.checkOptions(Options.builder().id("n").build(), named));
         assertRefused(
                 "belongs to node 'n', not 'm'",
-                () -> NodeStartup.checkOptions(Options.builder().id("m").build(), named, false));
-    }
-
-    private static void checkProtocolMax(int protocol, boolean hasGroups) {
-        NodeStartup.checkOptions(
-                Options.builder().protocolMax(protocol).build(), lastRun(Durability.HIGH, true), hasGroups);
-    }
-
-    @Test
-    void directoryWithGroupsRefusesAProtocolWithoutThem() {
-        assertRefused("omit --protocol-max", () -> checkProtocolMax(GroupDirectory.MIN_PROTOCOL - 1, true));
-        assertDoesNotThrow(() -> checkProtocolMax(GroupDirectory.MIN_PROTOCOL - 1, false));
-        assertDoesNotThrow(() -> checkProtocolMax(GroupDirectory.MIN_PROTOCOL, true));
-        assertDoesNotThrow(() -> checkProtocolMax(0, true));
+                () -> NodeStartup.checkOptions(Options.builder().id("m").build(), named));
     }
 
     @Test

@@ -1,26 +1,17 @@
 package dev.huck.raft.core.replica.wire;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import dev.huck.runtime.storage.DataDirectoryIncarnation;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.runtime.message.BootstrapAnnouncement;
-import dev.huck.runtime.message.DigestMessage;
-import dev.huck.runtime.message.ForwardingMessage;
-import dev.huck.runtime.message.JoinMessage.ConfirmJoin;
-import dev.huck.runtime.message.JoinMessage.JoinRequest;
-import dev.huck.runtime.message.MemberStatusMessage;
 import dev.huck.runtime.message.PeerMessage;
-import dev.huck.runtime.message.RaftMessage;
 import dev.huck.runtime.message.RaftMessage.Append;
-import dev.huck.runtime.message.RaftMessage.AppendReply;
 import dev.huck.runtime.message.RaftMessage.InstallSnapshot;
-import dev.huck.runtime.message.RaftMessage.ServeChunk;
 import dev.huck.runtime.message.RaftMessage.TimeoutNow;
-import dev.huck.runtime.message.TransportMessage;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -101,64 +92,23 @@ class PeerCodecTest {
     }
 
     @Test
-    void messageIsEncodedInTheOldestProtocolVersionThatCanExpressIt() throws MalformedFrameException {
+    void everyMessageButOneWithCommittedTermsIsUnderstoodInTheOldestProtocol() throws MalformedFrameException {
         for (PeerMessage message : SamplePeerMessages.messages()) {
-            boolean two = message instanceof ServeChunk
-                    || message instanceof RaftMessage.ChunkUnavailable
-                    || message instanceof RaftMessage.FetchEntries
-                    || message instanceof RaftMessage.FetchEntriesReply
-                    || (message instanceof InstallSnapshot install && install.leader() != install.from())
-                    || (message instanceof Append append && append.applied() != null)
-                    || (message instanceof AppendReply reply && reply.applied() != null)
-                    || (message instanceof JoinRequest request && request.readmit());
-            boolean three = message instanceof BootstrapAnnouncement
-                    || message instanceof ConfirmJoin
-                    || (message instanceof JoinRequest request
-                            && !request.basis().equals(LogPosition.START))
-                    || (message instanceof ForwardingMessage.CommandBatch commands
-                            && commands.items().get(0).rank() != 0)
-                    || message instanceof ForwardingMessage.ClientDisconnected
-                    || message instanceof ForwardingMessage.OutstandingCommands
-                    || (message instanceof MemberStatusMessage.StatusRequest question && question.detailed())
-                    || (message instanceof MemberStatusMessage.StatusReply answer
-                            && !answer.statistics().isEmpty())
-                    || (message instanceof DigestMessage.DigestReport report && report.wallNanos() != 0);
-            byte[] frame = PeerCodec.encode(SamplePeerMessages.envelope(message));
-            boolean five = message instanceof ConfirmJoin question
-                    && !question.program().isEmpty();
-            boolean six =
-                    message instanceof DigestMessage.ChecksumRequest || message instanceof DigestMessage.ChecksumReply;
-            int version = six ? 6 : five ? 5 : message instanceof TransportMessage ? 4 : three ? 3 : two ? 2 : 1;
-            assertEquals(version, frame[1], message.toString());
-            if (version > 1) {
-                assertEquals(
-                        "protocol version " + version + " unknown; this node speaks 1",
-                        assertThrows(MalformedFrameException.class, () -> PeerCodec.decode(frame, 1))
-                                .getMessage());
+            byte[] frame = PeerCodec.encode(new PeerEnvelope(1, 0, 2, "a:1", new DataDirectoryIncarnation(1, 1), 0, message));
+            assertFalse(PeerCodec.hasOldForm(frame, message));
+            if (message instanceof InstallSnapshot install && !install.committed().ends().isEmpty()) {
+                assertThrows(MalformedFrameException.class, () -> PeerCodec.decode(frame, 6));
             } else {
-                assertArrayEquals(frame, PeerCodec.encode(PeerCodec.decode(frame, 1)));
+                assertEquals(message.getClass(), PeerCodec.decode(frame, 6).message().getClass());
             }
         }
-    }
-
-    /**
-     * Protocol versions 1 and 2 are released. A new message type needs a newer version, or older nodes would treat it
-     * as damage.
-     */
-    @Test
-    void noMessageTypeIsAddedToTheFirstTwoProtocolVersions() {
-        Set<Class<?>> kinds = messages().stream()
-                .filter(message -> PeerMessageDecoder.version(message) <= 2)
-                .map(Object::getClass)
-                .collect(Collectors.toSet());
-        assertEquals(32, kinds.size(), kinds::toString);
     }
 
     @Test
     void errorForANewerProtocolVersionNamesTheVersion() {
         byte[] frame = PeerCodec.encode(SMALL);
         frame[1] = PeerCodec.NEWEST + 1;
-        assertEquals("protocol version 8 unknown; this node speaks 1..7", reason(withValidChecksum(frame)));
+        assertEquals("protocol version 8 unknown; this node speaks up to 7", reason(withValidChecksum(frame)));
     }
 
     @Test
@@ -249,7 +199,7 @@ class PeerCodecTest {
 
         assertEquals(
                 "nonsense: a member without a store id, a node id or an address",
-                assertThrows(MalformedFrameException.class, () -> PeerMessageDecoder.read(in, 1))
+                assertThrows(MalformedFrameException.class, () -> PeerMessageDecoder.read(in))
                         .getMessage());
     }
 }

@@ -30,8 +30,6 @@ import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimWorld;
 import dev.huck.runtime.cluster.Configuration;
 import dev.huck.runtime.cluster.Member;
-import dev.huck.runtime.entry.LogEntryCodec;
-import dev.huck.runtime.message.MemberStatusMessage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -385,16 +383,8 @@ public final class InvariantChecker implements SimLog.LogObserver {
                 voter = member.storeId();
             }
         }
-        int protocol = configuration.protocol();
         if (voters == 1) {
             check.onUnconfirmed(stores.getOrDefault(voter, host));
-        }
-        int limit = host.protocolMax();
-        if (limit != 0 && limit < MemberStatusMessage.STATISTICS_PROTOCOL) {
-            check.onClockNotTold();
-        }
-        if (voters > 0 && protocol < LogEntryCodec.LEAD_PROTOCOL) {
-            check.onProtocolWithoutLead();
         }
     }
 

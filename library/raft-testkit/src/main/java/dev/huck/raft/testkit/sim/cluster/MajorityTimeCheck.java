@@ -83,21 +83,9 @@ public final class MajorityTimeCheck {
         unconfirmed.accept(host.wall(0));
     }
 
-    /** Records that a node does not tell its clock, so that any node may believe its own. */
-    void onClockNotTold() {
-        for (SimHost host : hosts) {
-            onUnconfirmed(host);
-        }
-    }
-
     /** Records that all nodes reach each other again, and that no clock will jump any more. */
     public void onHealed() {
         healedAt = world.now();
-    }
-
-    /** Records that a member's protocol has no lead, so entries can't follow clocks that were set back. */
-    void onProtocolWithoutLead() {
-        healedAt = healedAt == Long.MAX_VALUE ? healedAt : world.now();
     }
 
     void appended(LogEntry entry) {

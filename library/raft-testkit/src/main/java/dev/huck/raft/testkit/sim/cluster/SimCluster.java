@@ -326,7 +326,7 @@ public final class SimCluster {
             process.gate().arm(1 + random.nextInt(40), IoCrashInjector.CrashPoint.draw(random));
         }
         setup.chooseBuild(process);
-        setup.upgrade(host, hosts);
+        setup.upgrade(host);
         if (world.isTraced()) {
             world.trace(
                     host.number(), "starts" + (host.join() == null ? "" : ", with the join address " + host.join()));

@@ -6,7 +6,6 @@ import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.runtime.cluster.Configuration;
 import dev.huck.runtime.cluster.Member;
-import dev.huck.runtime.message.DigestMessage;
 
 /** Answers questions about the simulated cluster: whether it has a leader, has converged, and has all its data. */
 public final class SimClusterHealth {
@@ -135,8 +134,7 @@ public final class SimClusterHealth {
                 && !(isDivergenceDetectable(host, configuration)
                         && corruption.mustBeDetected(
                                 host,
-                                cluster.comparesOften()
-                                        && configuration.protocol() >= DigestMessage.CHECKSUM_PROTOCOL));
+                                cluster.comparesOften()));
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.huck.raft.testkit.sim.cluster;
 
+import static dev.huck.runtime.cluster.Member.SupportedVersions.OLDEST_PROTOCOL;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.NodeListener;
 import dev.huck.raft.api.Options;
@@ -14,7 +15,6 @@ import dev.huck.raft.testkit.sim.world.SimRandom;
 import dev.huck.raft.testkit.sim.world.SimWorld;
 import dev.huck.runtime.cluster.Configuration;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /** Chooses the options, versions and state machine faults of a simulated node that starts. */
@@ -58,27 +58,21 @@ final class SimNodeConfigurer {
     /** Chooses the initial protocol and state machine versions of a new host. */
     void chooseInitialVersions(SimHost host) {
         if (mixed) {
-            host.protocolMax(versions.chance(0.7) ? 1 : 0);
+            host.protocolMax(versions.chance(0.7) ? OLDEST_PROTOCOL : 0);
             host.machineMax(1);
         }
     }
 
     /**
-     * Changes the versions of a node that restarts. While any node lacks log entries, the protocol is only upgraded:
-     * without a leader that node has to request the entries from its peers, and the old protocol can neither send nor
-     * answer such a request. The state machine's version is never downgraded, because its new commands may be in use.
+     * Changes the versions of a node that restarts. The state machine's version is never downgraded, because its new commands may be in use.
      */
-    void upgrade(SimHost host, List<SimHost> all) {
+    void upgrade(SimHost host) {
         if (mixed && host.hasStartedBefore()) {
             if (versions.chance(0.4)) {
-                host.protocolMax(all.stream().anyMatch(SimNodeConfigurer::lacksEntries) ? 0 : 1 - host.protocolMax());
+                host.protocolMax(OLDEST_PROTOCOL - host.protocolMax());
             }
             if (versions.chance(0.4)) {
                 host.machineMax(2);
-            }
-            // A node that is to be readmitted can only be added by nodes with the newest version.
-            if (all.stream().anyMatch(SimHost::isReadmitted) || host.expect() > 0 || lacksEntries(host)) {
-                host.protocolMax(0);
             }
         }
         host.markStarted();
@@ -91,10 +85,6 @@ final class SimNodeConfigurer {
                 && profile.happens(builds, SimFaultKind.WRONG_BUILD)) {
             process.markWrongBuild();
         }
-    }
-
-    private static boolean lacksEntries(SimHost host) {
-        return host.isDamaged() || host.disk().names().contains("remnant");
     }
 
     Options.Builder options(SimHost host, NodeListener listener) {

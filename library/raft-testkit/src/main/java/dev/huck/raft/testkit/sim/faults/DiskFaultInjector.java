@@ -8,7 +8,6 @@ import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimLog;
 import dev.huck.raft.testkit.sim.world.SimRandom;
 import dev.huck.raft.testkit.sim.world.SimWorld;
-import dev.huck.runtime.cluster.Member;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -154,9 +153,7 @@ final class DiskFaultInjector {
         if (core == null) {
             return false;
         }
-        Member holder = core.configuration().member(core.storeId());
-        if (holder == null || holder.versions().protocolMax() < 2) {
-            // The other nodes may need the entry, and would not request it from a node with the old protocol.
+        if (core.configuration().member(core.storeId()) == null) {
             return false;
         }
         long newest = core.commitIndex();
@@ -224,7 +221,7 @@ final class DiskFaultInjector {
                         .noneMatch(host -> host.mayHaveLostEntries()
                                 || host.hasPendingFailure()
                                 || host.lacksSnapshot()
-                                || !canAskAll(host));
+                                || cluster.core(host) == null);
         if (!isWhole || hosts.size() < 3 || to - from < hosts.size()) {
             return false;
         }
@@ -255,12 +252,6 @@ final class DiskFaultInjector {
             start--;
         }
         return start;
-    }
-
-    /** Whether all members of a node's configuration can be asked for entries. */
-    private boolean canAskAll(SimHost host) {
-        ConsensusView core = cluster.core(host);
-        return core != null && core.configuration().protocol() >= 2;
     }
 
     /** Restarts the node later, in case no read finds the damage while it runs. */
