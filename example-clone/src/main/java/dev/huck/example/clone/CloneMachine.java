@@ -1,5 +1,6 @@
 package dev.huck.example.clone;
 
+import dev.huck.example.clone.command.script.CapturedScripts;
 import dev.huck.raft.api.redis.RedisCaller;
 import dev.huck.raft.api.redis.RedisHooks;
 import dev.huck.common.LoggedRefusals;
@@ -11,25 +12,11 @@ import dev.huck.example.clone.command.dump.RedisImportCommands;
 import dev.huck.example.clone.command.dump.RedisImportProgress;
 import dev.huck.example.clone.command.dump.ReplicationCommands;
 import dev.huck.example.clone.command.dump.ReplicationStream;
-import dev.huck.example.clone.command.dump.StandbyCopy;
-import dev.huck.example.clone.command.geo.GeoCommands;
-import dev.huck.example.clone.command.geo.GeoSearchCommands;
-import dev.huck.example.clone.command.hash.HashCommands;
-import dev.huck.example.clone.command.hash.HashFieldExpiryCommands;
 import dev.huck.example.clone.command.key.DatabaseCommands;
-import dev.huck.example.clone.command.key.ExpiryCommands;
-import dev.huck.example.clone.command.key.KeyspaceCommands;
-import dev.huck.example.clone.command.key.KeyspaceEventNames;
 import dev.huck.example.clone.command.key.ObjectCommands;
 import dev.huck.example.clone.command.key.RecentScanCursors;
-import dev.huck.example.clone.command.key.RenameCopyCommands;
-import dev.huck.example.clone.command.key.ScanCommands;
 import dev.huck.example.clone.command.key.ScanCursors;
 import dev.huck.example.clone.command.key.ShardCheckCommands;
-import dev.huck.example.clone.command.key.SortCommand;
-import dev.huck.example.clone.command.list.ListCommands;
-import dev.huck.example.clone.command.list.ListIndexCommands;
-import dev.huck.example.clone.command.list.ListMoveAndPopCommands;
 import dev.huck.example.clone.command.memory.FreeingCommands;
 import dev.huck.example.clone.command.memory.GrantedMemory;
 import dev.huck.example.clone.command.memory.HeapSizeProposer;
@@ -38,34 +25,13 @@ import dev.huck.example.clone.command.memory.MemoryUsageCommand;
 import dev.huck.example.clone.command.memory.WriteGrowthLimiter;
 import dev.huck.example.clone.command.script.ScriptCommands;
 import dev.huck.example.clone.command.script.ScriptEngineLoader;
-import dev.huck.example.clone.command.set.SetAlgebraCommands;
-import dev.huck.example.clone.command.set.SetCommands;
-import dev.huck.example.clone.command.stream.StreamClaimCommands;
-import dev.huck.example.clone.command.stream.StreamCommands;
-import dev.huck.example.clone.command.stream.StreamDeleteCommands;
-import dev.huck.example.clone.command.stream.StreamPendingEntryCommands;
 import dev.huck.example.clone.command.stream.StreamTimers;
-import dev.huck.example.clone.command.stream.XgroupCommands;
-import dev.huck.example.clone.command.stream.XinfoCommands;
 import dev.huck.example.clone.command.stream.XreadCommand;
-import dev.huck.example.clone.command.stream.XreadgroupCommand;
-import dev.huck.example.clone.command.string.BitfieldCommands;
-import dev.huck.example.clone.command.string.BitmapCommands;
-import dev.huck.example.clone.command.string.ConditionalDeleteCommands;
-import dev.huck.example.clone.command.string.CounterCommands;
-import dev.huck.example.clone.command.string.HyperLogLogCommands;
-import dev.huck.example.clone.command.string.LcsCommand;
-import dev.huck.example.clone.command.string.StringCommands;
-import dev.huck.example.clone.command.string.SubstringCommands;
 import dev.huck.example.clone.command.support.NumericArguments;
 import dev.huck.example.clone.command.support.ReadOnlyMode;
 import dev.huck.example.clone.command.transaction.ClientTransaction;
 import dev.huck.example.clone.command.transaction.SelectedDatabaseApplier;
 import dev.huck.example.clone.command.transaction.TransactionCommands;
-import dev.huck.example.clone.command.zset.SortedSetAlgebraCommands;
-import dev.huck.example.clone.command.zset.SortedSetCommands;
-import dev.huck.example.clone.command.zset.SortedSetPopCommands;
-import dev.huck.example.clone.command.zset.SortedSetRangeCommands;
 import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
@@ -84,7 +50,6 @@ import dev.huck.raft.api.KeyListener;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MemoryAccount;
 import dev.huck.raft.api.Metric;
-import dev.huck.raft.api.ReadHandler;
 import dev.huck.raft.api.Sharding;
 import dev.huck.raft.api.ShortReads;
 import dev.huck.raft.api.Snapshot;
@@ -93,7 +58,6 @@ import dev.huck.raft.api.UnescapedErrors;
 import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
-import dev.huck.raft.api.WriteHandler;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -266,7 +230,7 @@ public final class CloneMachine implements Machine, RedisHooks, ShortReads, Unes
     public Snapshot snapshot() {
         long changes = database.countChanges();
         Database.CapturedDatabases image = database.capture();
-        ScriptCommands.CapturedScripts known = scripts.capture();
+        CapturedScripts known = scripts.capture();
         RedisImportProgress progress = imports.capture();
         Snapshot copy = imports.captureCopy();
         PopRedelivery.CapturedPops unconfirmed = redelivery.capture();
@@ -500,72 +464,12 @@ public final class CloneMachine implements Machine, RedisHooks, ShortReads, Unes
 
     private CommandTable table(ReadyKeys readyKeys, WriteGrowthLimiter growth) {
         CommandEffects effects = new CommandEffects(database, scripts);
-        StandbyCopy copy = imports.copy();
-        CommandTable.Builder table = CommandTable.builder().around(handler -> {
-            WriteHandler notifying = database.notifications().around(effects.around(handler), KeyspaceEventNames::new);
-            WriteHandler admitted = eviction.around(growth.around(notifying));
-            WriteHandler restricted = copy.around(readOnly.around(admitted));
-            // The usual write passes one check in place of two wrappers.
-            return stream.around(database.crossSlotCheck().around((context, command, reply) -> {
-                if (readOnly.isOn() || copy.state() != StandbyCopy.State.NONE) {
-                    restricted.run(context, command, reply);
-                } else {
-                    admitted.run(context, command, reply);
-                }
-            }));
-        });
-        table.aroundReads(handler -> {
-            ReadHandler restricted = copy.aroundRead(readOnly.aroundRead(handler));
-            return (context, command, reply) -> {
-                if (readOnly.fence().refusesReads() || copy.state() == StandbyCopy.State.LOADING) {
-                    restricted.run(context, command, reply);
-                } else {
-                    handler.run(context, command, reply);
-                }
-            };
-        });
+        CommandTable.Builder table = CommandWrappers.builder(database, effects, eviction, growth, readOnly, imports.copy(), stream);
         new DatabaseCommands(database, readyKeys, readOnly).declare(table);
         SelectedDatabaseApplier.declare(table);
         eviction.declare(table);
         redelivery.declare(table);
-        new StringCommands(database).declare(table);
-        new ConditionalDeleteCommands(database).declare(table);
-        new SubstringCommands(database).declare(table);
-        new LcsCommand(database).declare(table);
-        new CounterCommands(database).declare(table);
-        new BitmapCommands(database).declare(table);
-        new BitfieldCommands(database).declare(table);
-        new HyperLogLogCommands(database).declare(table);
-        new KeyspaceCommands(database, redelivery).declare(table);
-        new ExpiryCommands(database).declare(table);
-        new ScanCommands(database, scanCursors).declare(table);
-        new RenameCopyCommands(database, readyKeys).declare(table);
-        new SortCommand(database, readyKeys).declare(table);
-        ListCommands lists = new ListCommands(database, readyKeys);
-        lists.declare(table);
-        new ListMoveAndPopCommands(database, lists, readyKeys, redelivery).declare(table);
-        new ListIndexCommands(database, lists).declare(table);
-        new HashCommands(database).declare(table);
-        new HashFieldExpiryCommands(database).declare(table);
-        new SetCommands(database).declare(table);
-        new SetAlgebraCommands(database).declare(table);
-        SortedSetCommands sorted = new SortedSetCommands(database, readyKeys);
-        sorted.declare(table);
-        new SortedSetRangeCommands(database, sorted).declare(table);
-        new SortedSetPopCommands(database, sorted, readyKeys, redelivery).declare(table);
-        new SortedSetAlgebraCommands(database, sorted).declare(table);
-        new GeoCommands(database, sorted).declare(table);
-        new GeoSearchCommands(database, sorted).declare(table);
-        StreamCommands streams = new StreamCommands(database, readyKeys);
-        streams.declare(table);
-        XgroupCommands groups = new XgroupCommands(database, streams, readyKeys);
-        groups.declare(table);
-        new XreadCommand(database, streams, readyKeys).declare(table);
-        new XreadgroupCommand(database, streams, groups, readyKeys).declare(table);
-        new StreamPendingEntryCommands(streams).declare(table);
-        new StreamDeleteCommands(database, streams).declare(table);
-        new StreamClaimCommands(streams, groups).declare(table);
-        new XinfoCommands(streams).declare(table);
+        DataTypeCommands.declare(table, database, readyKeys, redelivery, scanCursors);
         transactions.declare(table);
         scripts.declare(table);
         new MemoryUsageCommand(database).declare(table);

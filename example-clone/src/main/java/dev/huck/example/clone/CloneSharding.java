@@ -1,5 +1,6 @@
 package dev.huck.example.clone;
 
+import dev.huck.example.clone.command.script.CapturedScripts;
 import dev.huck.example.clone.command.dump.RedisImportCommands;
 import dev.huck.example.clone.command.dump.ReplicationCommands;
 import dev.huck.example.clone.command.dump.ShardedReplicationStatus;
@@ -129,7 +130,7 @@ final class CloneSharding implements Sharding, MemorySharing {
                 ReplicatedSettings.MAX_MEMORY,
                 Long.toString(maxMemory == 0 ? 0 : Math.max(1, maxMemory / shardsPerNode)));
         settings.put(ReplicatedSettings.SHARD, new Shard(shard, shards).toString());
-        ScriptCommands.CapturedScripts captured = scripts.capture();
+        CapturedScripts captured = scripts.capture();
         List<Object> words = new ArrayList<>(
                 List.of(settings.size(), captured.cache().loaded().size()));
         settings.forEach((name, value) -> words.addAll(List.of(name, value)));
@@ -154,7 +155,7 @@ final class CloneSharding implements Sharding, MemorySharing {
 
     @Override
     public Set<String> sharedParts() {
-        Set<String> parts = new LinkedHashSet<>(scripts.partNames());
+        Set<String> parts = new LinkedHashSet<>(scripts.parts().partNames());
         parts.add(SETTINGS_PART + database.settings().scriptFlushes() + sharedSettings());
         return parts;
     }
@@ -170,7 +171,7 @@ final class CloneSharding implements Sharding, MemorySharing {
         settings.put(
                 ReplicatedSettings.SCRIPT_FLUSHES,
                 Long.toString(database.settings().scriptFlushes()));
-        Set<String> wanted = scripts.partNames();
+        Set<String> wanted = scripts.parts().partNames();
         List<String> removed = present.stream()
                 .filter(name -> !wanted.contains(name) && !name.startsWith(SETTINGS_PART))
                 .toList();
@@ -180,7 +181,7 @@ final class CloneSharding implements Sharding, MemorySharing {
         long bytes = 0;
         for (String name : wanted) {
             if (!present.contains(name)) {
-                byte[] content = scripts.part(name);
+                byte[] content = scripts.parts().part(name);
                 if (bytes > 0 && bytes + content.length > UPDATE_BYTES) {
                     break;
                 }
@@ -296,10 +297,10 @@ final class CloneSharding implements Sharding, MemorySharing {
         for (int i = (int) firstAdded; i < command.count(); i += 2) {
             added.put(command.string(i), command.bytes(i + 1));
         }
-        scripts.updateParts(
+        scripts.parts().updateParts(
                 removed, added, settings.scriptFlushes() != database.settings().scriptFlushes());
         database.configure(context, settings);
-        reply.integer(scripts.partNames().hashCode() == hash ? 1 : 0);
+        reply.integer(scripts.parts().partNames().hashCode() == hash ? 1 : 0);
     }
 
     private ReplicatedSettings changedSettings(Command command, int from, long to) {

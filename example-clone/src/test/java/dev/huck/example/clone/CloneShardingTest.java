@@ -108,7 +108,7 @@ class CloneShardingTest {
     void stateMachinesOfAProcessHoldOneCopyOfAScript() {
         String name = load(1);
         update();
-        assertSame(homeMachine.scripts().part(name), shardMachine.scripts().part(name));
+        assertSame(homeMachine.scripts().parts().part(name), shardMachine.scripts().parts().part(name));
     }
 
     @Test

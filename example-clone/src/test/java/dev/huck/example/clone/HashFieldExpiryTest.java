@@ -12,7 +12,6 @@ import dev.huck.raft.api.Result;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -35,10 +34,6 @@ class HashFieldExpiryTest {
 
     private byte[] dump(String key) {
         return ((Result.Bulk) node.send("DUMP", key)).bytes();
-    }
-
-    private int snapshotFormat() throws IOException {
-        return ByteBuffer.wrap(node.snapshot()).getInt();
     }
 
     private String events() {
@@ -205,20 +200,17 @@ class HashFieldExpiryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"1", LONG})
-    void snapshotAndDumpUseTheNewFormatOnlyWhileAFieldHasATtl(String value) throws IOException {
+    void dumpUsesTheNewFormatOnlyWhileAFieldHasATtl(String value) throws IOException {
         ask("HSET h z " + value + " a 2");
         byte[] plain = dump("h");
         assertEquals(10, plain[plain.length - 10]);
-        assertEquals(2, snapshotFormat());
         ask("HPEXPIRE h 100 FIELDS 1 a");
-        assertEquals(3, snapshotFormat());
         SynchronousTestNode restored = SynchronousTestNode.restored(node.snapshot());
         assertArrayEquals(node.snapshot(), restored.snapshot());
         restored.clock(node.clock() + 101);
         assertEquals(1, restored.tick());
         assertEquals("z", words(restored.ask(command("HKEYS h"))));
         ask("HPERSIST h FIELDS 1 a");
-        assertEquals(2, snapshotFormat());
         assertArrayEquals(plain, dump("h"));
     }
 

@@ -1,11 +1,10 @@
 package dev.huck.guide;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import dev.huck.raft.api.HuckException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import dev.huck.json.Machines;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Client;
@@ -18,39 +17,15 @@ import dev.huck.raft.api.Write;
 import java.io.DataInput;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 @Timeout(60)
 class MeasuredBankTest {
-    private final Logger logger = (Logger) LoggerFactory.getLogger("dev.huck");
-    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
-
-    @BeforeEach
-    void recordTheLog() {
-        log.start();
-        logger.addAppender(log);
-    }
-
-    @AfterEach
-    void stopRecording() {
-        logger.detachAppender(log);
-    }
-
-    private List<String> warningsAboutWrappers() {
-        return List.copyOf(log.list).stream()
-                .map(ILoggingEvent::getFormattedMessage)
-                .filter(line -> line.contains("ForwardingMachine"))
-                .toList();
-    }
 
     @Test
-    void wrapperAddsAMetricWithoutAWarning(@TempDir Path folder) throws Bank.Overdrawn {
+    void wrapperAddsAMetric(@TempDir Path folder) throws Bank.Overdrawn {
         try (Node node = Node.open(folder, "127.0.0.1:0", MeasuredBank::new);
                 Client client = node.client()) {
             client.as(Bank.class).transfer("anna", "ben", 30);
@@ -59,7 +34,6 @@ class MeasuredBankTest {
             assertEquals("bank_reserve", reserve.name());
             assertEquals(999_970, reserve.samples().get(0).value());
         }
-        assertEquals(List.of(), warningsAboutWrappers());
     }
 
     interface Bell {
@@ -94,15 +68,10 @@ class MeasuredBankTest {
     }
 
     @Test
-    void serviceThatTheNodeCanNotFindWarnsOnce(@TempDir Path folder) {
-        try (Node node = Node.open(
-                        folder, "127.0.0.1:0", () -> new MinimalWrapper(Machines.of(Bell.class, new CountingBell())));
-                Client client = node.client()) {
-            Bell bell = client.as(Bell.class);
-            assertEquals(List.of(1, 2), List.of(bell.ring(), bell.ring()));
-        }
-        List<String> warnings = warningsAboutWrappers();
-        assertEquals(1, warnings.size(), warnings.toString());
-        assertTrue(warnings.get(0).contains("CountingBell"), warnings.get(0));
+    void wrapperThatHidesItsMachineIsRefused(@TempDir Path folder) {
+        HuckException refused = assertThrows(
+                HuckException.StartFailed.class,
+                () -> Node.open(folder, "127.0.0.1:0", () -> new MinimalWrapper(Machines.of(Bell.class, new CountingBell()))));
+        assertTrue(refused.getMessage().contains("extend ForwardingMachine"), refused.getMessage());
     }
 }

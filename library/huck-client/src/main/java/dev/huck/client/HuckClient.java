@@ -2,7 +2,6 @@ package dev.huck.client;
 
 import dev.huck.common.DeadlockCheckedFuture;
 import dev.huck.common.KeyStoreFile;
-import dev.huck.common.SslContexts;
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Answer.Outcome;
 import dev.huck.raft.api.Client;
@@ -21,11 +20,8 @@ import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore.PrivateKeyEntry;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -89,7 +85,7 @@ public final class HuckClient implements Client {
 
     private HuckClient(Builder builder) {
         timeout = builder.timeout;
-        Supplier<SSLContext> tls = builder.context();
+        Supplier<SSLContext> tls = builder.tls.context();
         List<RedisURI> seeds = builder.seeds.stream()
                 .map(seed -> tls == null
                         ? seed
@@ -103,7 +99,7 @@ public final class HuckClient implements Client {
                 .build();
         lettuce = RedisClient.create(resources);
         lettuce.setOptions(LettuceOptions.create(
-                seeds.get(0).getTimeout(), Objects.requireNonNullElseGet(builder.ssl, SslOptions::create)));
+                seeds.get(0).getTimeout(), Objects.requireNonNullElseGet(builder.tls.ssl, SslOptions::create)));
         loop = resources.eventExecutorGroup().next();
         nodes = new LeaderConnector(lettuce, seeds, builder.group);
         blockingPool = new BlockingConnectionPool(loop, nodes);
@@ -343,10 +339,7 @@ public final class HuckClient implements Client {
     public static final class Builder {
         private final List<RedisURI> seeds = new ArrayList<>();
         private Duration timeout = Duration.ofSeconds(30);
-        private @Nullable SslOptions ssl;
-        private @Nullable Supplier<SSLContext> sslContext;
-        private @Nullable PrivateKeyEntry key;
-        private List<X509Certificate> authorities = List.of();
+        private final TlsSettings tls = new TlsSettings();
         private String group = Groups.DEFAULT;
 
         private Builder() {}
@@ -414,7 +407,7 @@ public final class HuckClient implements Client {
          * @return this
          */
         public Builder ssl(SslOptions options) {
-            ssl = options;
+            tls.ssl = options;
             return this;
         }
 
@@ -436,7 +429,7 @@ public final class HuckClient implements Client {
          * @return this
          */
         public Builder sslContext(Supplier<SSLContext> current) {
-            sslContext = Objects.requireNonNull(current, "current");
+            tls.sslContext = Objects.requireNonNull(current, "current");
             return this;
         }
 
@@ -450,7 +443,7 @@ public final class HuckClient implements Client {
          */
         public Builder truststore(Path file, @Nullable String password) {
             try {
-                authorities = KeyStoreFile.read(file, password).authorities();
+                tls.authorities = KeyStoreFile.read(file, password).authorities();
                 return this;
             } catch (IOException | GeneralSecurityException e) {
                 throw new IllegalArgumentException(e.getMessage(), e);
@@ -467,26 +460,8 @@ public final class HuckClient implements Client {
          */
         public Builder keystore(Path file, @Nullable String password) {
             try {
-                key = KeyStoreFile.read(file, password).key();
+                tls.key = KeyStoreFile.read(file, password).key();
                 return this;
-            } catch (IOException | GeneralSecurityException e) {
-                throw new IllegalArgumentException(e.getMessage(), e);
-            }
-        }
-
-        /** Returns the context for all connections; null to leave TLS to Lettuce. */
-        private @Nullable Supplier<SSLContext> context() {
-            boolean hasStore = key != null || !authorities.isEmpty();
-            if (Collections.frequency(List.of(hasStore, ssl != null, sslContext != null), true) > 1) {
-                throw new IllegalArgumentException(
-                        "configure TLS in one way: with sslContext, with keystore and truststore, or with ssl");
-            }
-            if (!hasStore) {
-                return sslContext;
-            }
-            try {
-                SSLContext context = SslContexts.of(key, authorities);
-                return () -> context;
             } catch (IOException | GeneralSecurityException e) {
                 throw new IllegalArgumentException(e.getMessage(), e);
             }

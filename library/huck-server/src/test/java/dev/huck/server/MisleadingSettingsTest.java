@@ -54,7 +54,7 @@ class MisleadingSettingsTest {
     @ParameterizedTest
     @CsvSource({
         "s3://bucket/huck, mount the storage",
-        "file:/backups, mount the storage",
+        "nfs:/backups, mount the storage",
         "me@nas:/export, mount the storage",
         "~, ~ is not expanded",
         "~/backups, ~ is not expanded",

@@ -206,7 +206,7 @@ class ServerSettingsTest {
                 + " --election-timeout-max 2s --request-timeout 3s --join-timeout 1m --snapshot-every 1gb --snapshots-kept"
                 + " 5 --log-tail 512kb --memory-budget 2mb --max-command 2048 --max-arguments 77 --max-connections 88"
                 + " --max-output 3m --idle-timeout 1h --partial-command-timeout 1500 --insecure -j 7482 --learner"
-                + " --readmit --protocol-max 1 --snapshots-from-members --snapshot-rate 6mb --disk-warning 9gb"
+                + " --readmit --protocol-max 6 --snapshots-from-members --snapshot-rate 6mb --disk-warning 9gb"
                 + " --session-expiry 10m --max-sessions 99 --session-reply-bytes 16kb --session-total-bytes 8mb --discover"
                 + " shop --leader-patience 4s --tls-cert c.pem --tls-key k.pem --tls-ca a.pem --hold-version");
         assertTrue(options.holdVersion());
@@ -242,7 +242,7 @@ class ServerSettingsTest {
         assertTrue(options.insecure());
         assertTrue(options.learner());
         assertTrue(options.readmit());
-        assertEquals(1, options.protocolMax());
+        assertEquals(6, options.protocolMax());
     }
 
     @ParameterizedTest

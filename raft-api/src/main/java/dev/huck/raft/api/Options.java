@@ -3,7 +3,6 @@ package dev.huck.raft.api;
 import dev.huck.raft.api.admin.NodeEvent;
 import dev.huck.raft.api.admin.RestorePoint;
 import dev.huck.raft.api.internal.GroupNames;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -16,10 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The options of a node. Immutable; all defaults are safe.
@@ -28,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * configuration; if its own values differ, the node logs the difference and ignores its own values.
  */
 public final class Options {
-    private final Builder values;
+    private final OptionValues values;
 
-    private Options(Builder values) {
+    private Options(OptionValues values) {
         this.values = values;
     }
 
@@ -40,7 +36,7 @@ public final class Options {
      * @return a builder
      */
     public static Builder builder() {
-        return new Builder();
+        return new Builder(new OptionValues());
     }
 
     /**
@@ -49,7 +45,7 @@ public final class Options {
      * @return a builder
      */
     public Builder toBuilder() {
-        return new Builder(values);
+        return new Builder(values.clone());
     }
 
     /** @return the node's own data directory; default {@code data} */
@@ -720,179 +716,12 @@ public final class Options {
 
     /** Builds {@link Options}. */
     public static final class Builder {
-        private static final int MAX_ID_LENGTH = 255;
-        private static final int MAX_EXPECTED_NODES = 99;
-        private static final int MAX_SHARDS = 1024;
-        private static final int MAX_PORT = 65535;
-        /** The maximum length of a DNS label. */
-        private static final int MAX_DISCOVERY_NAME_BYTES = 63;
+        private final OptionValues values;
 
-        private Path directory = Path.of("data");
-        private String address = "127.0.0.1:7481";
-        private @Nullable String advertise;
-        private @Nullable String id;
-        private @Nullable String join;
-        private int expect;
-        private @Nullable String discover;
-        private boolean learner;
-        private @Nullable String zone;
-        private int leaderPriority = 1;
-        private boolean readmit;
-        private boolean joinsIfInvited;
-        private boolean refusesHiddenCommands = true;
-        private int protocolMax;
-        private boolean holdVersion;
-        private @Nullable String backend;
-        private String engine = "";
-        private String transport = "";
-        private Durability durability = Durability.HIGH;
-        private Consistency consistency = Consistency.HIGH;
-        private boolean followerReads;
-        private boolean compression;
-        private Redirect redirect = Redirect.FORWARD;
-        private boolean standalone;
-        private Duration leaderPatience = Duration.ofSeconds(3);
-        private @Nullable String password;
-        private @Nullable String peerSecret;
-        private @Nullable String peerSecretBefore;
-        private @Nullable Path tlsCert;
-        private @Nullable Path tlsKey;
-        private @Nullable Path tlsCa;
-        private @Nullable Path tlsKeystore;
-        private @Nullable String tlsKeystorePassword;
-        private @Nullable Path tlsTruststore;
-        private @Nullable String tlsTruststorePassword;
-        private @Nullable Supplier<SSLContext> tlsContext;
-        private boolean checkInvariants;
-        private boolean insecure;
-        private Duration heartbeat = Duration.ofMillis(100);
-        private Duration electionTimeoutMin = Duration.ofMillis(600);
-        private Duration electionTimeoutMax = Duration.ofMillis(1200);
-        private Duration requestTimeout = Duration.ofSeconds(10);
-        private Duration joinTimeout = Duration.ofSeconds(30);
-        private long snapshotEveryBytes = 64L << 20;
-        private boolean isSnapshotIntervalFixed;
-        private int snapshotsKept = 2;
-        private Duration compareInterval = Duration.ofMinutes(1);
-        private long logTailBytes = 16L << 20;
-        private Duration sessionExpiry = Duration.ofHours(1);
-        private int maxSessions = 10_000;
-        private int sessionReplyBytes = 256 << 10;
-        private long sessionTotalBytes = 64L << 20;
-        private long memoryBudgetBytes = 256L << 20;
-        private int maxCommandBytes = 64 << 20;
-        private int maxArguments = 1 << 20;
-        private int maxConnections = 10_000;
-        private long maxOutputBytes = 64L << 20;
-        private Duration idleTimeout = Duration.ZERO;
-        private Duration partialCommandTimeout = Duration.ofSeconds(60);
-
-        private @Nullable NodeListener listener;
-        private long snapshotBytesPerSecond;
-        private long diskWarningBytes;
-        private boolean snapshotsFromMembers;
-        private @Nullable Path restore;
-        private @Nullable RestorePoint restoreBefore;
-        private int restoreNodes;
-        private boolean restoreRelease;
-        private @Nullable Path backupDirectory;
-        private Duration backupInterval = Duration.ofHours(6);
-        private Duration backupRetention = Duration.ofDays(7);
-        private @Nullable String programName;
-        private @Nullable String programVersion;
-        private InstantSource clock = InstantSource.system();
-        private Map<String, Supplier<? extends Machine>> kinds = Map.of();
-        private Map<String, List<Function<String, LeaderTask>>> leaderTasks = Map.of();
-        private int shards;
-        private boolean relaxedShards;
-        private int clusterPort;
-        private int lastClusterPort;
-        private int clusterAnnouncePort;
-
-        private Builder() {}
-
-        private Builder(Builder other) {
-            this.directory = other.directory;
-            this.address = other.address;
-            this.advertise = other.advertise;
-            this.id = other.id;
-            this.join = other.join;
-            this.expect = other.expect;
-            this.discover = other.discover;
-            this.learner = other.learner;
-            this.zone = other.zone;
-            this.leaderPriority = other.leaderPriority;
-            this.readmit = other.readmit;
-            this.joinsIfInvited = other.joinsIfInvited;
-            this.refusesHiddenCommands = other.refusesHiddenCommands;
-            this.protocolMax = other.protocolMax;
-            this.holdVersion = other.holdVersion;
-            this.backend = other.backend;
-            this.engine = other.engine;
-            this.transport = other.transport;
-            this.durability = other.durability;
-            this.consistency = other.consistency;
-            this.followerReads = other.followerReads;
-            this.compression = other.compression;
-            this.redirect = other.redirect;
-            this.standalone = other.standalone;
-            this.leaderPatience = other.leaderPatience;
-            this.password = other.password;
-            this.peerSecret = other.peerSecret;
-            this.peerSecretBefore = other.peerSecretBefore;
-            this.tlsCert = other.tlsCert;
-            this.tlsKey = other.tlsKey;
-            this.tlsCa = other.tlsCa;
-            this.tlsKeystore = other.tlsKeystore;
-            this.tlsKeystorePassword = other.tlsKeystorePassword;
-            this.tlsTruststore = other.tlsTruststore;
-            this.tlsTruststorePassword = other.tlsTruststorePassword;
-            this.tlsContext = other.tlsContext;
-            this.checkInvariants = other.checkInvariants;
-            this.insecure = other.insecure;
-            this.heartbeat = other.heartbeat;
-            this.electionTimeoutMin = other.electionTimeoutMin;
-            this.electionTimeoutMax = other.electionTimeoutMax;
-            this.requestTimeout = other.requestTimeout;
-            this.joinTimeout = other.joinTimeout;
-            this.snapshotEveryBytes = other.snapshotEveryBytes;
-            this.isSnapshotIntervalFixed = other.isSnapshotIntervalFixed;
-            this.snapshotsKept = other.snapshotsKept;
-            this.compareInterval = other.compareInterval;
-            this.logTailBytes = other.logTailBytes;
-            this.sessionExpiry = other.sessionExpiry;
-            this.maxSessions = other.maxSessions;
-            this.sessionReplyBytes = other.sessionReplyBytes;
-            this.sessionTotalBytes = other.sessionTotalBytes;
-            this.memoryBudgetBytes = other.memoryBudgetBytes;
-            this.maxCommandBytes = other.maxCommandBytes;
-            this.maxArguments = other.maxArguments;
-            this.maxConnections = other.maxConnections;
-            this.maxOutputBytes = other.maxOutputBytes;
-            this.idleTimeout = other.idleTimeout;
-            this.partialCommandTimeout = other.partialCommandTimeout;
-            this.listener = other.listener;
-            this.snapshotBytesPerSecond = other.snapshotBytesPerSecond;
-            this.diskWarningBytes = other.diskWarningBytes;
-            this.snapshotsFromMembers = other.snapshotsFromMembers;
-            this.restore = other.restore;
-            this.restoreBefore = other.restoreBefore;
-            this.restoreNodes = other.restoreNodes;
-            this.restoreRelease = other.restoreRelease;
-            this.backupDirectory = other.backupDirectory;
-            this.backupInterval = other.backupInterval;
-            this.backupRetention = other.backupRetention;
-            this.programName = other.programName;
-            this.programVersion = other.programVersion;
-            this.clock = other.clock;
-            this.kinds = other.kinds;
-            this.leaderTasks = other.leaderTasks;
-            this.shards = other.shards;
-            this.relaxedShards = other.relaxedShards;
-            this.clusterPort = other.clusterPort;
-            this.lastClusterPort = other.lastClusterPort;
-            this.clusterAnnouncePort = other.clusterAnnouncePort;
+        private Builder(OptionValues values) {
+            this.values = values;
         }
+
 
         /**
          * Divides the keys of a cluster that has none yet among this many groups, for good. Other nodes learn the number
@@ -902,7 +731,7 @@ public final class Options {
          * @return this
          */
         public Builder shards(int value) {
-            this.shards = value;
+            values.shards = value;
             return this;
         }
 
@@ -914,7 +743,7 @@ public final class Options {
          * @return this
          */
         public Builder relaxedShards(boolean value) {
-            this.relaxedShards = value;
+            values.relaxedShards = value;
             return this;
         }
 
@@ -937,8 +766,8 @@ public final class Options {
          * @return this
          */
         public Builder clusterPorts(int first, int last) {
-            this.clusterPort = first;
-            this.lastClusterPort = last;
+            values.clusterPort = first;
+            values.lastClusterPort = last;
             return this;
         }
 
@@ -950,7 +779,7 @@ public final class Options {
          * @return this
          */
         public Builder clusterAnnouncePort(int value) {
-            this.clusterAnnouncePort = value;
+            values.clusterAnnouncePort = value;
             return this;
         }
 
@@ -964,13 +793,13 @@ public final class Options {
          * @throws IllegalArgumentException if the name is invalid or already registered
          */
         public Builder kind(String name, Supplier<? extends Machine> machine) {
-            if (!GroupNames.isValid(name) || name.equals(Groups.DEFAULT) || kinds.containsKey(name)) {
+            if (!GroupNames.isValid(name) || name.equals(Groups.DEFAULT) || values.kinds.containsKey(name)) {
                 throw new IllegalArgumentException("'" + name + "' can't be the name of a kind: use " + GroupNames.RULE
                         + ", and a name that no other kind has");
             }
-            Map<String, Supplier<? extends Machine>> all = new TreeMap<>(kinds);
+            Map<String, Supplier<? extends Machine>> all = new TreeMap<>(values.kinds);
             all.put(name, Objects.requireNonNull(machine, "machine"));
-            this.kinds = Collections.unmodifiableMap(all);
+            values.kinds = Collections.unmodifiableMap(all);
             return this;
         }
 
@@ -983,89 +812,89 @@ public final class Options {
          * @return this
          */
         public Builder whileLeader(String kind, Function<String, LeaderTask> tasks) {
-            List<Function<String, LeaderTask>> ofKind = new ArrayList<>(leaderTasks.getOrDefault(kind, List.of()));
+            List<Function<String, LeaderTask>> ofKind = new ArrayList<>(values.leaderTasks.getOrDefault(kind, List.of()));
             ofKind.add(Objects.requireNonNull(tasks, "tasks"));
-            Map<String, List<Function<String, LeaderTask>>> all = new TreeMap<>(leaderTasks);
+            Map<String, List<Function<String, LeaderTask>>> all = new TreeMap<>(values.leaderTasks);
             all.put(kind, List.copyOf(ofKind));
-            this.leaderTasks = Collections.unmodifiableMap(all);
+            values.leaderTasks = Collections.unmodifiableMap(all);
             return this;
         }
 
         /** Sets {@link Options#clock}. */
         public Builder clock(InstantSource value) {
-            this.clock = value;
+            values.clock = value;
             return this;
         }
 
         /** Sets {@link Options#restore}. */
         public Builder restore(Path value) {
-            this.restore = value;
+            values.restore = value;
             return this;
         }
 
         /** Sets {@link Options#restoreBefore}. */
         public Builder restoreBefore(RestorePoint value) {
-            this.restoreBefore = value;
+            values.restoreBefore = value;
             return this;
         }
 
         /** Sets {@link Options#zone}. */
         public Builder zone(String value) {
-            this.zone = value;
+            values.zone = value;
             return this;
         }
 
         /** Sets {@link Options#leaderPriority}. */
         public Builder leaderPriority(int value) {
-            this.leaderPriority = value;
+            values.leaderPriority = value;
             return this;
         }
 
         /** Sets {@link Options#restoreNodes}; 0 for the default. */
         public Builder restoreNodes(int value) {
-            this.restoreNodes = value;
+            values.restoreNodes = value;
             return this;
         }
 
         /** Sets {@link Options#restoreRelease}. */
         public Builder restoreRelease(boolean value) {
-            this.restoreRelease = value;
+            values.restoreRelease = value;
             return this;
         }
 
         /** Sets {@link Options#backupDirectory}. */
         public Builder backupDirectory(Path value) {
-            this.backupDirectory = value;
+            values.backupDirectory = value;
             return this;
         }
 
         /** Sets {@link Options#backupInterval}. */
         public Builder backupInterval(Duration value) {
-            this.backupInterval = value;
+            values.backupInterval = value;
             return this;
         }
 
         /** Sets {@link Options#backupRetention}. */
         public Builder backupRetention(Duration value) {
-            this.backupRetention = value;
+            values.backupRetention = value;
             return this;
         }
 
         /** Sets {@link Options#programName}. */
         public Builder programName(String value) {
-            this.programName = value;
+            values.programName = value;
             return this;
         }
 
         /** Sets {@link Options#programVersion}. */
         public Builder programVersion(String value) {
-            this.programVersion = value;
+            values.programVersion = value;
             return this;
         }
 
         /** Sets {@link Options#listener}. */
         public Builder listener(NodeListener value) {
-            this.listener = value;
+            values.listener = value;
             return this;
         }
 
@@ -1079,7 +908,7 @@ public final class Options {
             if (value < 0) {
                 throw new IllegalArgumentException("snapshotBytesPerSecond must not be negative: " + value);
             }
-            this.snapshotBytesPerSecond = value;
+            values.snapshotBytesPerSecond = value;
             return this;
         }
 
@@ -1093,97 +922,97 @@ public final class Options {
             if (value < 0) {
                 throw new IllegalArgumentException("diskWarningBytes must not be negative: " + value);
             }
-            this.diskWarningBytes = value;
+            values.diskWarningBytes = value;
             return this;
         }
 
         /** Sets {@link Options#snapshotsFromMembers}. */
         public Builder snapshotsFromMembers(boolean value) {
-            this.snapshotsFromMembers = value;
+            values.snapshotsFromMembers = value;
             return this;
         }
 
         /** Sets {@link Options#directory}. */
         public Builder directory(Path value) {
-            this.directory = value;
+            values.directory = value;
             return this;
         }
 
         /** Sets {@link Options#address}. */
         public Builder address(String value) {
-            this.address = value;
+            values.address = value;
             return this;
         }
 
         /** Sets {@link Options#advertise}. */
         public Builder advertise(String value) {
-            this.advertise = value;
+            values.advertise = value;
             return this;
         }
 
         /** Sets {@link Options#id}. */
         public Builder id(String value) {
-            this.id = value;
+            values.id = value;
             return this;
         }
 
         /** Sets {@link Options#join}. */
         public Builder join(String value) {
-            this.join = value;
+            values.join = value;
             return this;
         }
 
         /** Sets {@link Options#expect}. */
         public Builder expect(int value) {
-            this.expect = value;
+            values.expect = value;
             return this;
         }
 
         /** Sets {@link Options#discover}. */
         public Builder discover(String value) {
-            this.discover = value;
+            values.discover = value;
             return this;
         }
 
         /** Sets {@link Options#backend}. */
         public Builder backend(String value) {
-            this.backend = value;
+            values.backend = value;
             return this;
         }
 
         /** Sets {@link Options#engine}. */
         public Builder engine(String value) {
-            this.engine = value;
+            values.engine = value;
             return this;
         }
 
         /** Sets {@link Options#transport}. */
         public Builder transport(String value) {
-            this.transport = value;
+            values.transport = value;
             return this;
         }
 
         /** Sets {@link Options#durability}. */
         public Builder durability(Durability value) {
-            this.durability = value;
+            values.durability = value;
             return this;
         }
 
         /** Sets {@link Options#consistency}. */
         public Builder consistency(Consistency value) {
-            this.consistency = value;
+            values.consistency = value;
             return this;
         }
 
         /** Sets {@link Options#compression}. */
         public Builder compression(boolean value) {
-            this.compression = value;
+            values.compression = value;
             return this;
         }
 
         /** Sets {@link Options#followerReads}. */
         public Builder followerReads(boolean value) {
-            this.followerReads = value;
+            values.followerReads = value;
             return this;
         }
 
@@ -1194,79 +1023,79 @@ public final class Options {
 
         /** Sets {@link Options#redirect}. */
         public Builder redirect(Redirect value) {
-            this.redirect = value;
+            values.redirect = value;
             return this;
         }
 
         /** Sets {@link Options#standalone}. */
         public Builder standalone(boolean value) {
-            this.standalone = value;
+            values.standalone = value;
             return this;
         }
 
         /** Sets {@link Options#leaderPatience}. */
         public Builder leaderPatience(Duration value) {
-            this.leaderPatience = value;
+            values.leaderPatience = value;
             return this;
         }
 
         /** Sets {@link Options#password}. */
         public Builder password(String value) {
-            this.password = value;
+            values.password = value;
             return this;
         }
 
         /** Sets {@link Options#peerSecret}. */
         public Builder peerSecret(String value) {
-            this.peerSecret = value;
+            values.peerSecret = value;
             return this;
         }
 
         /** Sets {@link Options#peerSecretBefore}. */
         public Builder peerSecretBefore(String value) {
-            this.peerSecretBefore = value;
+            values.peerSecretBefore = value;
             return this;
         }
 
         /** Sets {@link Options#tlsCert}. */
         public Builder tlsCert(Path value) {
-            this.tlsCert = value;
+            values.tlsCert = value;
             return this;
         }
 
         /** Sets {@link Options#tlsKey}. */
         public Builder tlsKey(Path value) {
-            this.tlsKey = value;
+            values.tlsKey = value;
             return this;
         }
 
         /** Sets {@link Options#tlsCa}. */
         public Builder tlsCa(Path value) {
-            this.tlsCa = value;
+            values.tlsCa = value;
             return this;
         }
 
         /** Sets {@link Options#tlsKeystore}. */
         public Builder tlsKeystore(Path value) {
-            this.tlsKeystore = value;
+            values.tlsKeystore = value;
             return this;
         }
 
         /** Sets {@link Options#tlsKeystorePassword}. */
         public Builder tlsKeystorePassword(String value) {
-            this.tlsKeystorePassword = value;
+            values.tlsKeystorePassword = value;
             return this;
         }
 
         /** Sets {@link Options#tlsTruststore}. */
         public Builder tlsTruststore(Path value) {
-            this.tlsTruststore = value;
+            values.tlsTruststore = value;
             return this;
         }
 
         /** Sets {@link Options#tlsTruststorePassword}. */
         public Builder tlsTruststorePassword(String value) {
-            this.tlsTruststorePassword = value;
+            values.tlsTruststorePassword = value;
             return this;
         }
 
@@ -1281,43 +1110,43 @@ public final class Options {
          * and from any thread, and should return the same object until there is a new context.
          */
         public Builder tlsContext(Supplier<SSLContext> current) {
-            this.tlsContext = Objects.requireNonNull(current, "tlsContext");
+            values.tlsContext = Objects.requireNonNull(current, "tlsContext");
             return this;
         }
 
         /** Sets {@link Options#checkInvariants}. */
         public Builder checkInvariants(boolean value) {
-            this.checkInvariants = value;
+            values.checkInvariants = value;
             return this;
         }
 
         /** Sets {@link Options#insecure}. */
         public Builder insecure(boolean value) {
-            this.insecure = value;
+            values.insecure = value;
             return this;
         }
 
         /** Sets {@link Options#heartbeat}. */
         public Builder heartbeat(Duration value) {
-            this.heartbeat = value;
+            values.heartbeat = value;
             return this;
         }
 
         /** Sets {@link Options#electionTimeoutMin}. */
         public Builder electionTimeoutMin(Duration value) {
-            this.electionTimeoutMin = value;
+            values.electionTimeoutMin = value;
             return this;
         }
 
         /** Sets {@link Options#electionTimeoutMax}. */
         public Builder electionTimeoutMax(Duration value) {
-            this.electionTimeoutMax = value;
+            values.electionTimeoutMax = value;
             return this;
         }
 
         /** Sets {@link Options#requestTimeout}. */
         public Builder requestTimeout(Duration value) {
-            this.requestTimeout = value;
+            values.requestTimeout = value;
             return this;
         }
 
@@ -1328,7 +1157,7 @@ public final class Options {
          * @return this
          */
         public Builder learner(boolean value) {
-            this.learner = value;
+            values.learner = value;
             return this;
         }
 
@@ -1339,19 +1168,19 @@ public final class Options {
          * @return this
          */
         public Builder readmit(boolean value) {
-            this.readmit = value;
+            values.readmit = value;
             return this;
         }
 
         /** Sets {@link Options#joinsIfInvited}. */
         public Builder joinsIfInvited(boolean value) {
-            this.joinsIfInvited = value;
+            values.joinsIfInvited = value;
             return this;
         }
 
         /** Sets {@link Options#refusesHiddenCommands}. */
         public Builder refusesHiddenCommands(boolean value) {
-            this.refusesHiddenCommands = value;
+            values.refusesHiddenCommands = value;
             return this;
         }
 
@@ -1362,110 +1191,110 @@ public final class Options {
          * @return this
          */
         public Builder protocolMax(int value) {
-            this.protocolMax = value;
+            values.protocolMax = value;
             return this;
         }
 
         /** Sets {@link Options#holdVersion}. */
         public Builder holdVersion(boolean value) {
-            this.holdVersion = value;
+            values.holdVersion = value;
             return this;
         }
 
         /** Sets {@link Options#joinTimeout}. */
         public Builder joinTimeout(Duration value) {
-            this.joinTimeout = value;
+            values.joinTimeout = value;
             return this;
         }
 
         /** Sets {@link Options#snapshotEveryBytes}, as an interval that does not grow with the data. */
         public Builder snapshotEveryBytes(long value) {
-            this.snapshotEveryBytes = value;
-            this.isSnapshotIntervalFixed = true;
+            values.snapshotEveryBytes = value;
+            values.isSnapshotIntervalFixed = true;
             return this;
         }
 
         /** Sets {@link Options#snapshotsKept}. */
         public Builder snapshotsKept(int value) {
-            this.snapshotsKept = value;
+            values.snapshotsKept = value;
             return this;
         }
 
         /** Sets {@link Options#compareInterval}. */
         public Builder compareInterval(Duration value) {
-            this.compareInterval = value;
+            values.compareInterval = value;
             return this;
         }
 
         /** Sets {@link Options#logTailBytes}. */
         public Builder logTailBytes(long value) {
-            this.logTailBytes = value;
+            values.logTailBytes = value;
             return this;
         }
 
         /** Sets {@link Options#sessionExpiry}. */
         public Builder sessionExpiry(Duration value) {
-            this.sessionExpiry = value;
+            values.sessionExpiry = value;
             return this;
         }
 
         /** Sets {@link Options#maxSessions}. */
         public Builder maxSessions(int value) {
-            this.maxSessions = value;
+            values.maxSessions = value;
             return this;
         }
 
         /** Sets {@link Options#sessionReplyBytes}. */
         public Builder sessionReplyBytes(int value) {
-            this.sessionReplyBytes = value;
+            values.sessionReplyBytes = value;
             return this;
         }
 
         /** Sets {@link Options#sessionTotalBytes}. */
         public Builder sessionTotalBytes(long value) {
-            this.sessionTotalBytes = value;
+            values.sessionTotalBytes = value;
             return this;
         }
 
         /** Sets {@link Options#memoryBudgetBytes}. */
         public Builder memoryBudgetBytes(long value) {
-            this.memoryBudgetBytes = value;
+            values.memoryBudgetBytes = value;
             return this;
         }
 
         /** Sets {@link Options#maxCommandBytes}. */
         public Builder maxCommandBytes(int value) {
-            this.maxCommandBytes = value;
+            values.maxCommandBytes = value;
             return this;
         }
 
         /** Sets {@link Options#maxArguments}. */
         public Builder maxArguments(int value) {
-            this.maxArguments = value;
+            values.maxArguments = value;
             return this;
         }
 
         /** Sets {@link Options#maxConnections}. */
         public Builder maxConnections(int value) {
-            this.maxConnections = value;
+            values.maxConnections = value;
             return this;
         }
 
         /** Sets {@link Options#maxOutputBytes}. */
         public Builder maxOutputBytes(long value) {
-            this.maxOutputBytes = value;
+            values.maxOutputBytes = value;
             return this;
         }
 
         /** Sets {@link Options#idleTimeout}. */
         public Builder idleTimeout(Duration value) {
-            this.idleTimeout = value;
+            values.idleTimeout = value;
             return this;
         }
 
         /** Sets {@link Options#partialCommandTimeout}. */
         public Builder partialCommandTimeout(Duration value) {
-            this.partialCommandTimeout = value;
+            values.partialCommandTimeout = value;
             return this;
         }
 
@@ -1476,154 +1305,8 @@ public final class Options {
          * @throws HuckException.StartFailed if a value is invalid or options contradict each other
          */
         public Options build() {
-            check(heartbeat.toNanos() > 0, "heartbeat must be positive");
-            check(
-                    electionTimeoutMin.compareTo(heartbeat.multipliedBy(3)) >= 0,
-                    "electionTimeoutMin must be at least three heartbeats");
-            check(
-                    electionTimeoutMax.compareTo(electionTimeoutMin) > 0,
-                    "electionTimeoutMax must be longer than electionTimeoutMin");
-            check(shards >= 0 && shards <= MAX_SHARDS, "shards must be 1 to " + MAX_SHARDS + ", or 0 for none");
-            check(
-                    shards == 0 || redirect == Redirect.FORWARD,
-                    "redirect must be forward in a cluster with shards: give cluster clients a clusterPort");
-            checkClusterPorts();
-            for (String kind : leaderTasks.keySet()) {
-                check(
-                        kind.equals(Groups.DEFAULT) || kinds.containsKey(kind),
-                        "whileLeader names the unknown kind '" + kind + "': register it with kind(name, machine)");
-            }
-            check(
-                    compareInterval.isZero() || (compareInterval.toSeconds() >= 1 && compareInterval.toDays() <= 365),
-                    "compareInterval must be zero, or between a second and a year");
-            check(snapshotsKept >= 1, "snapshotsKept must be at least 1");
-            check(maxCommandBytes >= 1024 && maxCommandBytes <= 512 << 20, "maxCommandBytes must be 1 KiB to 512 MiB");
-            check(memoryBudgetBytes >= 1 << 20, "memoryBudgetBytes must be at least 1 MiB");
-            check(maxConnections >= 1, "maxConnections must be at least 1");
-            check(
-                    sessionExpiry.compareTo(Duration.ZERO) > 0 && sessionExpiry.toDays() <= 3652,
-                    "sessionExpiry must be positive and at most 10 years");
-            check(maxSessions >= 1, "maxSessions must be at least 1");
-            check(sessionReplyBytes >= 0, "sessionReplyBytes must not be negative");
-            check(sessionTotalBytes >= 0, "sessionTotalBytes must not be negative");
-            check(
-                    protocolMax == 0 || protocolMax >= 6,
-                    "protocolMax must be 6, the protocol of Huck 1.0, or higher; a cluster with an older protocol must stop"
-                            + " all its nodes before the upgrade, or upgrade to 1.0.0 first");
-            check(
-                    restore == null || expect > 0 || (join == null && !learner && discover == null),
-                    "restore creates a new cluster, so it can't be combined with join, discover or learner, unless all"
-                            + " nodes have the same options and expect");
-            check(restoreBefore == null || restore != null, "restoreBefore needs restore, which names the backups");
-            check(
-                    zone == null || zone.matches("[\\w.-]{1,63}"),
-                    "zone must have 1 to 63 ASCII letters, digits, dots, dashes and underscores");
-            check(leaderPriority >= 0 && leaderPriority <= 1000, "leaderPriority must be between 0 and 1000");
-            check(!restoreRelease || restore != null, "restoreRelease needs restore, which names the backups");
-            check(restoreNodes >= 0, "restoreNodes must not be negative");
-            check(restoreNodes == 0 || restore != null, "restoreNodes needs restore, which names the backups");
-            check(
-                    backupInterval.toSeconds() >= 1 && backupInterval.toDays() <= 3652,
-                    "backupInterval must be between a second and 10 years");
-            check(
-                    backupRetention.toSeconds() >= 1 && backupRetention.toDays() <= 36525,
-                    "backupRetention must be between a second and 100 years");
-            check(
-                    backupDirectory == null
-                            || !backupDirectory
-                                    .toAbsolutePath()
-                                    .normalize()
-                                    .startsWith(directory.toAbsolutePath().normalize()),
-                    "backupDirectory must be outside the node's directory, and preferably on another disk");
-            check(
-                    expect == 0 || (expect >= 2 && expect <= MAX_EXPECTED_NODES),
-                    "expect must be 2 to " + MAX_EXPECTED_NODES + ": a cluster of one node is created without it");
-            check(
-                    expect == 0 || join != null || discover != null,
-                    "expect needs join or discover as well, to find the other nodes");
-            check(
-                    expect == 0 || !learner,
-                    "a learner does not help to form a cluster, so expect can't be combined with learner");
-            check(
-                    discover == null
-                            || (isName(discover)
-                                    && discover.getBytes(StandardCharsets.UTF_8).length <= MAX_DISCOVERY_NAME_BYTES),
-                    "discover must be a name of 1 to " + MAX_DISCOVERY_NAME_BYTES + " bytes without white space");
-            check(
-                    !standalone || redirect == Redirect.FORWARD,
-                    "standalone must be off unless redirect is forward: a single Redis master never redirects");
-            check(!leaderPatience.isNegative(), "leaderPatience must not be negative");
-            checkTls();
-            check(password == null || !password.isBlank(), "password must not be empty");
-            check(peerSecret == null || !peerSecret.isBlank(), "peerSecret must not be empty");
-            check(peerSecretBefore == null || !peerSecretBefore.isBlank(), "peerSecretBefore must not be empty");
-            check(peerSecretBefore == null || peerSecret != null, "peerSecretBefore needs peerSecret as well");
-            check(
-                    join == null || expect != 0 || !join.equals(advertise == null ? address : advertise),
-                    "a node can't join itself");
-            check(
-                    id == null || isName(id),
-                    "id must have 1 to " + MAX_ID_LENGTH + " characters, none of them white space");
-            return new Options(new Builder(this));
-        }
-
-        private static boolean isName(String id) {
-            return !id.isEmpty()
-                    && id.length() <= MAX_ID_LENGTH
-                    && id.chars().noneMatch(c -> Character.isWhitespace(c) || Character.isISOControl(c));
-        }
-
-        private void checkClusterPorts() {
-            int further = lastClusterPort - clusterPort;
-            check(
-                    further >= 0 && further < MAX_SHARDS,
-                    "clusterPort must be one port, or a rising range of at most " + MAX_SHARDS + " ports");
-            check(
-                    (clusterPort > 0 || lastClusterPort == 0)
-                            && clusterPort >= 0
-                            && lastClusterPort <= MAX_PORT
-                            && (clusterPort == 0
-                                    || IntStream.rangeClosed(clusterPort, lastClusterPort)
-                                            .noneMatch(port -> address.endsWith(":" + port))),
-                    "clusterPort must be a port other than the node's own, or 0 for none");
-            check(
-                    clusterPort == 0 || further + 1 >= shards,
-                    "clusterPort needs a port for each of the " + shards + " shards: " + clusterPort + "-"
-                            + (clusterPort + shards - 1));
-            check(
-                    clusterAnnouncePort == 0
-                            || (clusterPort > 0
-                                    && clusterAnnouncePort > 0
-                                    && clusterAnnouncePort <= MAX_PORT - further),
-                    "clusterAnnouncePort needs a clusterPort, and must leave room for its range");
-        }
-
-        private void checkTls() {
-            check(
-                    tlsContext == null
-                            || Stream.of(tlsCert, tlsKey, tlsCa, tlsKeystore, tlsTruststore)
-                                    .allMatch(Objects::isNull),
-                    "tlsContext has its own key and authorities, so it can't be combined with TLS files");
-            check(
-                    tlsKeystore == null || (tlsCert == null && tlsKey == null),
-                    "set either tlsKeystore, or tlsCert and tlsKey");
-            check(tlsTruststore == null || tlsCa == null, "set either tlsTruststore or tlsCa");
-            check(
-                    (tlsCert == null) == (tlsKey == null),
-                    "tlsCert and tlsKey must be set together: a certificate and its private key");
-            boolean hasKey = tlsCert != null || tlsKeystore != null;
-            check(tlsCa == null || hasKey, "tlsCa needs tlsCert and tlsKey as well");
-            check(tlsTruststore == null || hasKey, "tlsTruststore needs tlsKeystore as well");
-            check(tlsKeystorePassword == null || tlsKeystore != null, "tlsKeystorePassword needs tlsKeystore as well");
-            check(
-                    tlsTruststorePassword == null || tlsTruststore != null,
-                    "tlsTruststorePassword needs tlsTruststore as well");
-        }
-
-        private static void check(boolean holds, String message) {
-            if (!holds) {
-                throw new HuckException.StartFailed("ERR " + message, null);
-            }
+            new OptionRules(values).check();
+            return new Options(values.clone());
         }
     }
 }

@@ -37,11 +37,6 @@ class SeriesTest {
     }
 
     @Override
-    public long leadNanos() {
-        return 0;
-    }
-
-    @Override
     public long clock() {
         return nanos();
     }

@@ -43,7 +43,7 @@ final class ConnectionsAwaitingProcessing {
             QueuedRead read = (QueuedRead) request;
             if (read.state() == OperationState.WAITING) {
                 read.confirm(index, term);
-                touch(read.replies);
+                touch(read.replies());
             }
         }
     }

@@ -166,7 +166,7 @@ final class EntryApplier implements EntryExecutor.Listener {
         }
         if (context.observer().hasAuditedCommands()) {
             context.observer()
-                    .audit(operation instanceof QueuedWrite write ? write.actor : writes.actorOfRelayed(call));
+                    .audit(operation instanceof QueuedWrite write ? write.actor() : writes.actorOfRelayed(call));
         }
         completedCommands = ordinal + 1;
     }

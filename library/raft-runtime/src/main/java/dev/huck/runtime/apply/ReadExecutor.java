@@ -111,8 +111,8 @@ final class ReadExecutor {
         int end = Math.min(pending.touchedCount(), position + PREFETCHED_READS);
         for (int at = position; at < end && prefetched.size() < PREFETCHED_READS; at++) {
             QueuedClientCommand each = pending.touchedAt(at).queue.head();
-            for (; each != null && needsPrefetch(each) && prefetched.size() < PREFETCHED_READS; each = each.next) {
-                ((QueuedRead) each).isPrefetched = true;
+            for (; each != null && needsPrefetch(each) && prefetched.size() < PREFETCHED_READS; each = each.next()) {
+                ((QueuedRead) each).setPrefetched(true);
                 prefetched.add(Objects.requireNonNull(each.command()));
             }
         }
@@ -123,7 +123,7 @@ final class ReadExecutor {
     }
 
     private static boolean needsPrefetch(QueuedClientCommand operation) {
-        return operation instanceof QueuedRead read && !read.isPrefetched && read.state() == OperationState.READY;
+        return operation instanceof QueuedRead read && !read.isPrefetched() && read.state() == OperationState.READY;
     }
 
     /**
@@ -131,7 +131,7 @@ final class ReadExecutor {
      */
     boolean isShort(QueuedClientCommand operation) {
         return operation instanceof QueuedRead read
-                && read.mayBeShort
+                && read.mayBeShort()
                 && read.state() == OperationState.READY
                 && state.outOfServiceError() == null
                 && state.machine()
@@ -156,7 +156,7 @@ final class ReadExecutor {
      * higher minimum index.
      */
     void answerBefore(QueuedClientCommand write, long writeNanos, QueuedRead read, ReplySink sink, boolean atHead) {
-        ReplyQueue replies = read.replies;
+        ReplyQueue replies = read.replies();
         if (read.minIndex() > state.readContext().index()) {
             replies.guard().refuse(sink, notAppliedError(read.minIndex()));
         } else if (!atHead && replies.maxBufferedReplyBytes() == 0) {
@@ -175,7 +175,7 @@ final class ReadExecutor {
             replies.guard().refuse(sink, suspect);
             return true;
         }
-        long needed = Math.max(Math.max(read.index, read.minIndex()), replies.reads.highestIndexShown());
+        long needed = Math.max(Math.max(read.index(), read.minIndex()), replies.reads.highestIndexShown());
         needed = Math.max(needed, state.unverifiedUntil());
         String problem = needed > state.index() ? lagError(read, needed) : isStale(read) ? stalenessError(read) : null;
         if (problem != null) {
@@ -183,19 +183,19 @@ final class ReadExecutor {
                 pending.defer(replies);
                 return false;
             }
-            replies.reads.onTimeout(read.laggingSince);
+            replies.reads.onTimeout(read.laggingSince());
             replies.guard().refuse(sink, problem);
             return true;
         }
         int mark = sink.mark();
-        state.readContext().begin(read.consistency() != Consistency.LOW && !read.hasTicked);
+        state.readContext().begin(read.consistency() != Consistency.LOW && !read.hasTicked());
         runRead(read, sink, null);
         if (state.readContext().usedUnloggedTime() || needsNewerTime(read)) {
             sink.rewind(mark);
             read.awaitConfirmation();
-            read.hasTicked = true; // The tick's time will be later than the read's arrival, so one tick is enough.
+            read.setHasTicked(true); // The tick's time will be later than the read's arrival, so one tick is enough.
             tickScheduler.afterTick(() -> pending.markReady(
-                    List.of(read), Math.max(read.index, tickScheduler.lastTickIndex()), read.leaseTerm()));
+                    List.of(read), Math.max(read.index(), tickScheduler.lastTickIndex()), read.leaseTerm()));
             return false;
         }
         if (read.consistency() == Consistency.MEDIUM
@@ -218,14 +218,14 @@ final class ReadExecutor {
      * waits, and only starts a tick for later reads.
      */
     private boolean needsNewerTime(QueuedRead read) {
-        if (!state.readContext().askedForTime() || read.hasTicked) {
+        if (!state.readContext().askedForTime() || read.hasTicked()) {
             return false;
         }
         long lag = tickScheduler.timeLag();
         if (lag <= TIME_RESOLUTION_NANOS) {
             return false;
         }
-        if (read.consistency() != Consistency.LOW || (read.maxStale >= 0 && lag > read.maxStale)) {
+        if (read.consistency() != Consistency.LOW || (read.maxStale() >= 0 && lag > read.maxStale())) {
             return true;
         }
         tickScheduler.tickInBackground();
@@ -257,12 +257,12 @@ final class ReadExecutor {
     }
 
     private boolean isStale(QueuedRead read) {
-        if (read.maxStale < 0 || read.consistency() != Consistency.LOW) {
+        if (read.maxStale() < 0 || read.consistency() != Consistency.LOW) {
             return false;
         }
         isOverdue(
                 read, proposer.state().settings().electionMinNanos()); // Called to record the time of the first check.
-        long since = read.laggingSince - read.maxStale;
+        long since = read.laggingSince() - read.maxStale();
         if (staleness.isFreshAsOf(since)) {
             return false;
         }
@@ -276,18 +276,18 @@ final class ReadExecutor {
         return isOverdue(read, proposer.state().settings().electionMinNanos())
                 ? "CLUSTERDOWN this node " + staleness.describeAge(environment.nanoTime())
                         + ", but the read allows at most "
-                        + read.maxStale / 1_000_000
+                        + read.maxStale() / 1_000_000
                         + " ms; nothing was read, try again later or ask another node"
                 : "";
     }
 
     private boolean isOverdue(QueuedRead read, long timeoutNanos) {
         long now = environment.nanoTime();
-        if (!read.isLagging) {
-            read.isLagging = true;
-            read.laggingSince = read.replies.reads.waitingSince(read, now);
+        if (!read.isLagging()) {
+            read.setLagging(true);
+            read.setLaggingSince(read.replies().reads.waitingSince(read, now));
         }
-        return now - read.laggingSince > timeoutNanos;
+        return now - read.laggingSince() > timeoutNanos;
     }
 
     private boolean readsKeys(QueuedRead read) {
@@ -300,7 +300,7 @@ final class ReadExecutor {
     }
 
     private void runRead(QueuedRead read, ReplySink sink, @Nullable QueuedClientCommand before) {
-        ReplyQueue replies = read.replies;
+        ReplyQueue replies = read.replies();
         state.observer().begin(true);
         if (maySeeLaterWrite(read, before)) {
             replies.guard().refuse(sink, LATER_WRITE_VISIBLE);
@@ -312,7 +312,7 @@ final class ReadExecutor {
         }
         replies.reads.onRun();
         executed[metricOf(read)]++;
-        state.noTouch(read.isNoTouch);
+        state.noTouch(read.isNoTouch());
         times.begin();
         run(read, replies.guard(), sink);
         times.ran(read);
@@ -325,11 +325,11 @@ final class ReadExecutor {
      * was forwarded and returned.
      */
     private boolean maySeeLaterWrite(QueuedRead read, @Nullable QueuedClientCommand before) {
-        boolean replaced = read.epoch != state.epoch();
-        if (!replaced && !read.wasReturned() && !read.replies.reads.hasUnknownWrites()) {
+        boolean replaced = read.epoch() != state.epoch();
+        if (!replaced && !read.wasReturned() && !read.replies().reads.hasUnknownWrites()) {
             return false;
         }
-        for (QueuedClientCommand later = read.next; later != null && later != before; later = later.next) {
+        for (QueuedClientCommand later = read.next(); later != null && later != before; later = later.next()) {
             boolean executed = read.wasReturned()
                     && later.isForwarded()
                     && !later.overtakesReads()
@@ -349,11 +349,11 @@ final class ReadExecutor {
         guard.beginRead(sink);
         guard.writtenBy(state.machine());
         try {
-            if (read.epoch != state.epoch()) {
+            if (read.epoch() != state.epoch()) {
                 // The read's functions belong to a discarded state machine instance, and would read its outdated state.
                 routeAgain(read, command, state.machine());
             }
-            if (read.tracking == Tracking.CACHEABLE) {
+            if (read.tracking() == Tracking.CACHEABLE) {
                 keyTracker.onRead(read, Objects.requireNonNullElse(read.argument(), command));
             }
             read.run(state.readContext(), guard);

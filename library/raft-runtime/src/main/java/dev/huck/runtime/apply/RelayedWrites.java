@@ -20,11 +20,11 @@ final class RelayedWrites {
 
     /** @param index the write's entry, which this node has not applied */
     void add(QueuedWrite write, long index) {
-        if (write.origin != null && write.actor != null) {
+        if (write.origin() != null && write.actor() != null) {
             if (writes.size() == MAX_WRITES) {
                 writes.remove();
             }
-            writes.add(new RelayedWrite(index, write.origin, write.actor));
+            writes.add(new RelayedWrite(index, write.origin(), write.actor()));
         }
     }
 

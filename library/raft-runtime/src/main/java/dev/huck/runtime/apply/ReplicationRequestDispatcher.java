@@ -105,7 +105,7 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
     void dispatch(ReplyQueue replies, List<QueuedClientCommand> operations) {
         long now = environment.nanoTime();
         for (QueuedClientCommand operation : operations) {
-            operation.startedAt = operation.isWrite() ? now : operation.startedAt;
+            operation.setStartedAt(operation.isWrite() ? now : operation.startedAt());
         }
         replies.dispatch.undispatched.addAll(operations);
         dispatch(replies);
@@ -123,7 +123,7 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
         long now = environment.nanoTime();
         while (!replies.dispatch.undispatched.isEmpty() && !replies.dispatch.isHeldBack()) {
             QueuedClientCommand next = replies.dispatch.undispatched.getFirst();
-            if (next.holdsBackLater
+            if (next.holdsBackLater()
                     && next.state() == OperationState.WAITING
                     && !next.isSent()
                     && replies.client.isClosed()) {
@@ -138,14 +138,14 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
                 if (to == Destination.NONE_YET) {
                     break;
                 }
-                if (next.holdsBackLater && !next.wasReturned()) {
+                if (next.holdsBackLater() && !next.wasReturned()) {
                     next.blocking().setFirstSentAt(now);
                 }
-                next.markSent(now - next.startedAt >= leaderWaitNanos);
+                next.markSent(now - next.startedAt() >= leaderWaitNanos);
                 if (to != Destination.THIS_NODE) {
                     next.markForwarded(to == Destination.LEADERS_LOG);
                     forwarded.track(next);
-                } else if (next.holdsBackLater) {
+                } else if (next.holdsBackLater()) {
                     // The command may be committed after it has timed out, and then pop an element.
                     forwarded.assignOrigin(next);
                 }
@@ -165,11 +165,11 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
      * both kinds in flight.
      */
     private Destination destinationOf(QueuedClientCommand next) {
-        ReplyQueue replies = next.replies;
+        ReplyQueue replies = next.replies();
         if (!replies.client.isForwardedBy(proposer) || (next instanceof QueuedRead read && isServedLocally(read))) {
             return Destination.THIS_NODE;
         }
-        boolean isPlainWrite = !next.holdsBackLater && forwarded.canRecognize(next);
+        boolean isPlainWrite = !next.holdsBackLater() && forwarded.canRecognize(next);
         if (!isPlainWrite && next.followsUnansweredRead()) {
             return Destination.NONE_YET;
         }
@@ -187,7 +187,7 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
 
     /** Whether an earlier write of the connection was forwarded for appending, and is not answered. */
     private static boolean followsAppendedWrite(QueuedClientCommand next) {
-        for (QueuedClientCommand each = next.replies.queue.head(); each != null && each != next; each = each.next) {
+        for (QueuedClientCommand each = next.replies().queue.head(); each != null && each != next; each = each.next()) {
             if (each.isAppended()) {
                 return true;
             }
@@ -201,12 +201,12 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
      * this node knows their order. A read that depends on the caller's identity is served locally too.
      */
     private boolean isServedLocally(QueuedRead read) {
-        return followerReads || read.consistency() == Consistency.HIGH || read.wasReturned() || read.dependsOnCaller;
+        return followerReads || read.consistency() == Consistency.HIGH || read.wasReturned() || read.dependsOnCaller();
     }
 
     private boolean waitsForLeader(QueuedClientCommand next) {
-        return next.replies.client.waitsForLeaders()
-                && environment.nanoTime() - next.startedAt < proposer.leaderWaitNanos();
+        return next.replies().client.waitsForLeaders()
+                && environment.nanoTime() - next.startedAt() < proposer.leaderWaitNanos();
     }
 
     /**
@@ -218,7 +218,7 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
         long now = environment.nanoTime();
         Map<ReplyQueue, Set<QueuedClientCommand>> again = new LinkedHashMap<>();
         for (QueuedClientCommand operation : returned) {
-            ReplyQueue replies = operation.replies;
+            ReplyQueue replies = operation.replies();
             replies.dispatch.requeued(operation);
             forwarded.untrack(operation);
             operation.markReturned(now);
@@ -232,7 +232,7 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
                             state.machine(), command, operation.blocking().takeWaitedNanos(now)));
                 }
                 // The command may have been blocked for hours, which must not count as waiting for a leader.
-                operation.startedAt = now;
+                operation.setStartedAt(now);
             }
             again.computeIfAbsent(replies, none -> Collections.newSetFromMap(new IdentityHashMap<>()))
                     .add(operation);
@@ -250,7 +250,7 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
             replies.dispatch.undispatched.clear();
             for (QueuedClientCommand each = replies.queue.head();
                     each != null && !operations.isEmpty();
-                    each = each.next) {
+                    each = each.next()) {
                 if (operations.remove(each)) {
                     replies.dispatch.undispatched.add(each);
                 }
@@ -273,7 +273,7 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
      * @param isReturned false if the Raft event loop still holds the write and will return it
      */
     void onBlockedWriteReleased(QueuedClientCommand write, boolean isReturned) {
-        if (redirect != Redirect.FORWARD || !write.replies.client.waitsForLeaders()) {
+        if (redirect != Redirect.FORWARD || !write.replies().client.waitsForLeaders()) {
             fail(write, BlockedClients.RELEASED);
             return;
         }
@@ -289,7 +289,7 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
      * {@code --redirect} selects.
      */
     void reject(QueuedClientCommand operation, String error) {
-        long fencingTerm = operation.replies.client.fencingTerm();
+        long fencingTerm = operation.replies().client.fencingTerm();
         if (fencingTerm != 0 && error.equals(ReplicationErrors.LEADER_CHANGED)) {
             fail(operation, "CLUSTERDOWN this node no longer leads in term " + fencingTerm + "; nothing was done");
             return;
@@ -367,7 +367,7 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
     }
 
     private void failReadsBefore(QueuedClientCommand write) {
-        for (QueuedClientCommand each = write.replies.queue.head(); each != null && each != write; each = each.next) {
+        for (QueuedClientCommand each = write.replies().queue.head(); each != null && each != write; each = each.next()) {
             if (each instanceof QueuedRead) {
                 fail(each, ReadExecutor.LATER_WRITE_VISIBLE);
             }
@@ -400,7 +400,7 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
                 blockedClients.markOrphaned(operation);
                 write.markOutcomeUnknown();
             }
-            pending.touch(operation.replies);
+            pending.touch(operation.replies());
         }
     }
 

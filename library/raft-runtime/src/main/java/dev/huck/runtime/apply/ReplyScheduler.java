@@ -3,28 +3,20 @@ package dev.huck.runtime.apply;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.runtime.blocking.BlockedClients;
 import dev.huck.runtime.blocking.DeliveryAckSender;
-import dev.huck.runtime.blocking.ReplyClaims;
 import dev.huck.runtime.coverage.CoverageMark;
-import dev.huck.runtime.entry.CommandPosition;
 import dev.huck.runtime.env.BatchExecutor;
 import dev.huck.runtime.env.NodeEnvironment;
-import dev.huck.runtime.forwarding.ForwardedWriteTracker;
-import dev.huck.runtime.forwarding.HeldLeaderReplies;
 import dev.huck.runtime.logging.EngineLogger;
 import dev.huck.runtime.machine.ReplicatedState;
 import dev.huck.runtime.pubsub.KeyTracker;
 import dev.huck.runtime.queue.CommandLatencyRecorder;
 import dev.huck.runtime.queue.QueuedClientCommand;
 import dev.huck.runtime.queue.QueuedClientCommand.OperationState;
-import dev.huck.runtime.queue.QueuedClientCommand.Tracking;
 import dev.huck.runtime.queue.QueuedLocalCommand;
 import dev.huck.runtime.queue.QueuedRead;
-import dev.huck.runtime.queue.QueuedWrite;
 import dev.huck.runtime.queue.ReplyDeliveryListener;
 import dev.huck.runtime.queue.ReplyQueue;
-import dev.huck.runtime.reply.ExactlyOneReplyGuard;
 import dev.huck.runtime.reply.RecordedReply;
-import dev.huck.runtime.reply.ReplyCodec;
 import dev.huck.runtime.request.Proposer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -58,24 +50,16 @@ public final class ReplyScheduler {
 
     private static final long MAX_BYTES_PER_BATCH = 8 << 20;
 
-    /** How long a client waits for this node to apply a command whose reply needs a claim. */
-    private static final long CLAIM_TIMEOUT_NANOS = 20_000_000_000L;
-
     private final ReplicatedState state;
     private final Proposer proposer;
     private final BatchExecutor inbox;
-    private final NodeEnvironment environment;
     private final ConnectionsAwaitingProcessing pending;
     private final ReplicationRequestDispatcher dispatcher;
     private final ReadExecutor reads;
     private final CommandLatencyRecorder times;
     private final BlockedClients waiting;
     private final DeliveryAckSender deliveryAcks;
-    private final KeyTracker keyTracker;
-    private final HeldLeaderReplies<QueuedClientCommand> heldLeaderReplies =
-            new HeldLeaderReplies<>(QueuedClientCommand::isDecided);
-
-    private final RelayedWrites relayedWrites = new RelayedWrites();
+    final LeaderReplyRelay leaderReplies;
 
     private long unflushed;
     /** The reply bytes flushed in the current batch. */
@@ -95,20 +79,19 @@ public final class ReplyScheduler {
         this.state = state;
         this.proposer = proposer;
         this.inbox = inbox;
-        this.environment = environment;
         this.pending = pending;
         this.dispatcher = dispatcher;
         this.reads = reads;
         this.waiting = dispatcher.blockedClients();
         this.times = times;
         this.deliveryAcks = deliveryAcks;
-        this.keyTracker = keyTracker;
+        this.leaderReplies = new LeaderReplyRelay(this, state, proposer, inbox, environment, dispatcher, deliveryAcks, keyTracker);
     }
 
     /** Records that all entries committed at the given time are at or below the given index. */
     void onCommitIndexConfirmed(long index, long at) {
         reads.staleness().addConfirmation(index, at);
-        if (heldLeaderReplies.hasReplyAfter(index)) {
+        if (leaderReplies.holdsReplyAfter(index)) {
             proposer.requestCommitIndex();
         }
         pending.requestRecheck();
@@ -126,109 +109,13 @@ public final class ReplyScheduler {
 
     /** Fails the commands that wait for a leader or for their outcome, because the node is stopping. */
     void stop() {
-        heldLeaderReplies.release(Long.MAX_VALUE, environment.nanoTime(), this::relay);
+        leaderReplies.release(Long.MAX_VALUE);
         dispatcher.stop();
         pending.forEachDeferred(dispatcher::failUndispatched);
     }
 
-    /** Handles the leader's reply to a forwarded command. An empty reply means that the command has blocked. */
-    void onLeaderReply(QueuedClientCommand operation, long index, byte[] reply) {
-        if (operation.holdsBackLater
-                && index > state.index()
-                && ReplyClaims.NOT_CLAIMED.equals(ReplyCodec.errorOf(reply))) {
-            inbox.schedule(CLAIM_TIMEOUT_NANOS, () -> relay(operation, index, reply));
-            proposer.requestCommitIndex();
-        } else if (operation.state() == OperationState.WAITING
-                && index > state.index()
-                && (ForwardedWriteTracker.isAnsweredLocally(operation) || needsKeyTracking(operation))) {
-            heldLeaderReplies.hold(operation, index, reply, environment.nanoTime());
-            // A leader of an older version announces the commit only with its next heartbeat.
-            proposer.requestCommitIndex();
-        } else {
-            relay(operation, index, reply);
-        }
-    }
-
-    /** Whether this node has to run a forwarded write itself, to see which keys its caching client reads and changes. */
-    private static boolean needsKeyTracking(QueuedClientCommand write) {
-        return write.tracking != Tracking.OFF && write.origin != null && !write.holdsBackLater;
-    }
-
-    private void relay(HeldLeaderReplies.HeldReply<QueuedClientCommand> held) {
-        relay(held.write(), held.index(), held.reply());
-    }
-
-    private void relay(QueuedClientCommand operation, long index, byte[] reply) {
-        if (operation.state() == OperationState.WAITING) {
-            ReplyQueue replies = operation.replies;
-            if (reply.length == 0) {
-                waiting.onBlockedAtLeader(operation, CommandPosition.unpacked(index));
-                touch(replies);
-                return;
-            }
-            if (operation.isAbandonedByClient()) {
-                failForDepartedClient(operation);
-                return;
-            }
-            if (operation.holdsBackLater && ReplyCodec.isError(reply, BlockedClients.RELEASED_PREFIX)) {
-                dispatcher.onBlockedWriteReleased(operation, true);
-                return;
-            }
-            if (operation.holdsBackLater && (replies.client.isClosed() || isReplyLost(reply))) {
-                waiting.markOrphaned(operation);
-            } else if (operation.holdsBackLater) {
-                operation.blocking().setDeliveryListener(deliveryAcks.relayed(operation.blockedAs(), operation.origin));
-            }
-            waiting.onCompletedAtLeader(operation);
-            if (!operation.overtakesReads()) {
-                dispatcher.untrack(operation);
-            }
-            boolean atHead = replies.queue.head() == operation;
-            RecordedReply recorded = new RecordedReply(atHead ? Long.MAX_VALUE : replies.maxBufferedReplyBytes());
-            try {
-                ReplyCodec.replay(reply, recorded);
-            } catch (RuntimeException e) {
-                dispatcher.fail(
-                        operation,
-                        "UNKNOWN the leader's reply can't be decoded: check whether the command was applied before"
-                                + " retrying");
-                return;
-            } catch (OutOfMemoryError e) {
-                recorded.rewind(0);
-                recorded.error(ExactlyOneReplyGuard.TOO_LONG);
-                waiting.markOrphaned(operation);
-            }
-            if (operation.tracking == Tracking.CACHEABLE && !operation.holdsBackLater && !ReplyCodec.isError(reply)) {
-                keyTracker.onUntrackedReply(operation);
-            }
-            if (operation instanceof QueuedWrite write && index > state.index()) {
-                relayedWrites.add(write, index);
-            }
-            operation.index = index;
-            operation.recorded = recorded;
-            touch(replies);
-            if (!atHead) {
-                markDone(operation);
-                if (operation.state() == OperationState.FAILED) {
-                    waiting.markOrphaned(operation);
-                }
-                return;
-            }
-            operation.markDone();
-            if (answer(replies, operation)) {
-                // The reply was written at once, so it was never charged to the memory budget.
-                operation.recorded = null;
-                pop(replies);
-            }
-        }
-    }
-
     RelayedWrites relayedWrites() {
-        return relayedWrites;
-    }
-
-    private static boolean isReplyLost(byte[] reply) {
-        return ReplyCodec.isError(reply, "NOREPLY") || ReplyCodec.isError(reply, "UNKNOWN");
+        return leaderReplies.relayedWrites();
     }
 
     /** Marks a connection to be processed at the end of the batch. */
@@ -245,7 +132,7 @@ public final class ReplyScheduler {
             if (write.isForwarded()) {
                 proposer.onClientLeft(write);
             }
-            dispatcher.failUndispatched(write.replies);
+            dispatcher.failUndispatched(write.replies());
             waiting.markOrphaned(write);
             // The client is disconnected instead of getting this error.
             dispatcher.fail(write, "ERR the client has left");
@@ -259,7 +146,7 @@ public final class ReplyScheduler {
      */
     void pop(ReplyQueue replies) {
         QueuedClientCommand head = replies.queue.head();
-        Runnable afterReply = head == null ? null : head.afterReply;
+        Runnable afterReply = head == null ? null : head.afterReply();
         if (head != null && head.overtakesReads()) {
             dispatcher.untrack(head);
         }
@@ -306,12 +193,12 @@ public final class ReplyScheduler {
      * error if memory is short.
      */
     static void markDone(QueuedClientCommand operation) {
-        RecordedReply recorded = operation.recorded;
-        if (recorded != null && (recorded.isTooLong() || !operation.replies.chargeBufferedReply(recorded))) {
+        RecordedReply recorded = operation.recorded();
+        if (recorded != null && (recorded.isTooLong() || !operation.replies().chargeBufferedReply(recorded))) {
             operation.markFailed(operation.isWrite() ? WRITE_REPLY_TOO_LONG : ReadExecutor.REPLY_BUFFER_FULL);
-            operation.recorded = null;
+            operation.setRecorded(null);
             // The error tells the client to check the write's effect, so the client's next reads must see that write.
-            operation.replies.reads.onIndexShown(operation.index);
+            operation.replies().reads.onIndexShown(operation.index());
             return;
         }
         operation.markDone();
@@ -323,14 +210,11 @@ public final class ReplyScheduler {
      * @param moved whether the applied index has changed, so that deferred reads may be able to run
      */
     void endBatch(boolean moved) {
-        if (!heldLeaderReplies.isEmpty()) {
-            heldLeaderReplies.release(state.index(), environment.nanoTime(), this::relay);
-            if (!heldLeaderReplies.isEmpty()) {
+        if (leaderReplies.release(state.index())) {
                 pending.scheduleRecheck();
             }
-        }
         dispatcher.resolveUnanswered();
-        relayedWrites.removeApplied(state.index());
+        relayedWrites().removeApplied(state.index());
         if (moved || pending.isRecheckDue()) {
             reads.staleness().applied(state.index());
             pending.touchDeferred();
@@ -422,10 +306,10 @@ public final class ReplyScheduler {
                 yield true;
             }
             case DONE -> {
-                RecordedReply recorded = head.recorded;
-                replies.reads.onIndexShown(head.index);
+                RecordedReply recorded = head.recorded();
+                replies.reads.onIndexShown(head.index());
                 if (recorded != null) {
-                    replies.guard().mustBeComplete(head.holdsBackLater);
+                    replies.guard().mustBeComplete(head.holdsBackLater());
                     replies.guard().run(sink, reply -> recorded.replay(replies.guard()), "a command");
                     if (!replies.guard().wasDelivered()) {
                         waiting.markOrphaned(head);
@@ -449,10 +333,10 @@ public final class ReplyScheduler {
      */
     void trackDelivery(QueuedClientCommand operation) {
         ReplyDeliveryListener ack =
-                operation.holdsBackLater ? operation.blocking().deliveryListener() : null;
+                operation.holdsBackLater() ? operation.blocking().deliveryListener() : null;
         if (ack != null) {
             deliveryAcks.expectAck();
-            operation.replies.whenSent(() -> inbox.execute(ack::delivered));
+            operation.replies().whenSent(() -> inbox.execute(ack::delivered));
         }
     }
 
@@ -465,21 +349,21 @@ public final class ReplyScheduler {
             if (local.state() == OperationState.READY && local.answer() == null) {
                 start(local);
             }
-            if (local.holdsBackLater) {
-                dispatcher.failUndispatched(local.replies);
-                local.onClientLeft.run();
+            if (local.holdsBackLater()) {
+                dispatcher.failUndispatched(local.replies());
+                local.onClientLeft().run();
             }
             return true;
         }
         if (waiting.onClientLeft(head)) {
-            dispatcher.failUndispatched(head.replies);
+            dispatcher.failUndispatched(head.replies());
             return true;
         }
-        if (head.holdsBackLater
+        if (head.holdsBackLater()
                 && head.isForwarded()
                 && head.state() == OperationState.WAITING
                 && head.blocking().markLeaderNotified()) {
-            dispatcher.failUndispatched(head.replies);
+            dispatcher.failUndispatched(head.replies());
             proposer.onClientLeft(head);
         }
         if (head.state() == OperationState.DONE) {
@@ -491,7 +375,7 @@ public final class ReplyScheduler {
     private boolean answerLocal(QueuedLocalCommand head, ReplySink sink) {
         Consumer<ReplySink> answer = head.answer();
         if (answer != null) {
-            head.replies.write(sink, answer);
+            head.replies().write(sink, answer);
             return true;
         }
         start(head);
@@ -502,7 +386,7 @@ public final class ReplyScheduler {
         local.start(answer -> inbox.execute(() -> {
             if (local.state() == OperationState.WAITING) {
                 local.finish(answer);
-                touch(local.replies);
+                touch(local.replies());
             }
         }));
     }

@@ -60,13 +60,13 @@ final class ShortReadRunner {
      * Processes a connection with a number of new operations, the first of which is a read that needs no confirmation.
      */
     void onQueued(QueuedRead first, int count) {
-        ReplyQueue replies = first.replies;
-        post(first.mayBeShort, count, () -> pending.touch(replies));
+        ReplyQueue replies = first.replies();
+        post(first.mayBeShort(), count, () -> pending.touch(replies));
     }
 
     private static boolean mayAllBeShort(List<? extends ClientRequest> reads) {
         for (int i = 0; i < reads.size(); i++) {
-            if (!((QueuedRead) reads.get(i)).mayBeShort) {
+            if (!((QueuedRead) reads.get(i)).mayBeShort()) {
                 return false;
             }
         }

@@ -1,6 +1,5 @@
 package dev.huck.runtime.apply;
 
-import dev.huck.raft.api.redis.RedisHooks;
 import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
@@ -15,19 +14,15 @@ import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.runtime.comparison.StateComparer;
 import dev.huck.runtime.engine.ReplicatedMachine;
-import dev.huck.runtime.engine.Replicator;
 import dev.huck.runtime.entry.CommandPosition;
 import dev.huck.runtime.env.BatchExecutor;
-import dev.huck.runtime.env.NodeEnvironment;
 import dev.huck.runtime.feed.FeedReader;
 import dev.huck.runtime.machine.DiskStateKeeper;
 import dev.huck.runtime.machine.FailedStepCommand;
 import dev.huck.runtime.machine.InternalLogCommands;
 import dev.huck.runtime.machine.ReplicatedState;
-import dev.huck.runtime.machine.ReplicatedStateListener;
 import dev.huck.runtime.message.DigestMessage;
 import dev.huck.runtime.metrics.ClientCounters;
-import dev.huck.runtime.metrics.NodeMetrics;
 import dev.huck.runtime.process.ProcessResources;
 import dev.huck.runtime.program.IncompatibleProgramException;
 import dev.huck.runtime.program.SchemaTable;
@@ -64,24 +59,14 @@ import org.jspecify.annotations.Nullable;
  * the engine are described in {@link ReplicatedMachine}.
  */
 public final class StateMachineRunner implements RequestOutcomes {
+    private final StateMachineLoop loop;
     private final StateMachineComponents parts;
-    private final NodeEnvironment environment;
     private final BatchExecutor inbox;
     private final ReplicatedState state;
-    private final Replicator replicator;
     private final ConnectedClients clients;
-    private final NodeMetrics metrics;
     private final Consistency defaultConsistency;
-    /** Whether the applied position has changed in the current batch. */
-    private boolean positionChanged;
 
-    // The following fields are read by other threads.
     private volatile Consumer<List<LogEntry>> commitListener = committed -> {};
-    private volatile Runnable appliedListener = () -> {};
-    private volatile long appliedIndex;
-
-    /** The term of the last applied entry, as of the end of the last batch. */
-    private volatile long appliedTerm;
 
     /**
      * The objects that the state machine thread shares with the rest of the node.
@@ -101,13 +86,11 @@ public final class StateMachineRunner implements RequestOutcomes {
 
     /** Creates the state machine thread and the snapshot thread. The state stays empty until {@link #boot} is called. */
     public StateMachineRunner(ReplicatedState state, Dependencies shared, ConnectedClients clients) {
-        this.environment = shared.host().environment();
         this.state = state;
-        this.replicator = shared.engine().replicator();
         this.clients = clients;
-        this.metrics = shared.host().metrics();
         this.defaultConsistency = shared.host().options().consistency();
-        this.parts = new StateMachineComponents(state, shared, clients, this::runBatch, new StateChangeHandler());
+        this.loop = new StateMachineLoop(state, shared, clients);
+        this.parts = loop.parts;
         this.inbox = parts.inbox;
     }
 
@@ -118,10 +101,7 @@ public final class StateMachineRunner implements RequestOutcomes {
      *     new instance
      */
     public void boot() {
-        parts.persistence.restore();
-        appliedIndex = state.index();
-        parts.users.applied(state.index(), state.users());
-        parts.directory.applied(state);
+        loop.boot();
     }
 
     /**
@@ -152,36 +132,11 @@ public final class StateMachineRunner implements RequestOutcomes {
     }
 
     public void onDigestMessage(DigestMessage message, String sender) {
-        inbox.execute(() -> message.handle(new DigestMessage.Handler() {
-            @Override
-            public void on(DigestMessage.DigestReport report) {
-                parts.divergenceDetector.onReport(report);
-            }
-
-            @Override
-            public void on(DigestMessage.DigestRequest question) {
-                parts.divergenceDetector.onRequest(question, sender);
-            }
-
-            @Override
-            public void on(DigestMessage.DigestReply answer) {
-                parts.divergenceDetector.onResponse(answer);
-            }
-
-            @Override
-            public void on(DigestMessage.ChecksumRequest request) {
-                parts.comparer.onRequest(request, sender);
-            }
-
-            @Override
-            public void on(DigestMessage.ChecksumReply reply) {
-                parts.comparer.onReply(reply);
-            }
-        }));
+        inbox.execute(() -> message.handle(new DigestMessages(parts.divergenceDetector, parts.comparer, sender)));
     }
 
     public long appliedIndex() {
-        return appliedIndex;
+        return loop.appliedIndex();
     }
 
     /** Like {@link #appliedIndex}, but includes the entries of the current batch. State machine thread only. */
@@ -196,7 +151,7 @@ public final class StateMachineRunner implements RequestOutcomes {
 
     /** Returns the term of the last applied entry; 0 until an entry is applied. Thread-safe. */
     public long appliedTerm() {
-        return appliedTerm;
+        return loop.appliedTerm();
     }
 
     /** Whether the state machine is in service and has the state of the published directory. State machine thread only. */
@@ -319,7 +274,7 @@ public final class StateMachineRunner implements RequestOutcomes {
 
     @Override
     public void relayReply(ClientRequest operation, long index, byte[] reply) {
-        inbox.execute(() -> parts.replyScheduler.onLeaderReply((QueuedClientCommand) operation, index, reply));
+        inbox.execute(() -> parts.replyScheduler.leaderReplies.onLeaderReply((QueuedClientCommand) operation, index, reply));
     }
 
     public Consistency defaultConsistency() {
@@ -341,26 +296,7 @@ public final class StateMachineRunner implements RequestOutcomes {
         for (int i = 0; i < committed.size(); i++) {
             bytes += committed.get(i).cost();
         }
-        parts.applyBatcher.submit(() -> applyEntries(committed, operations), bytes, isAwaited);
-    }
-
-    private void applyEntries(
-            List<LogEntry> committed, List<? extends @Nullable ClientRequest @Nullable []> operations) {
-        for (int i = 0; i < committed.size(); i++) {
-            try {
-                Machine before = state.machine();
-                parts.entries.apply(committed.get(i), operations.get(i));
-                if (state.machine() != before) {
-                    // An entry that raises the version may replace the instance, which then has no key listener.
-                    parts.keyTracker.onStateReplaced();
-                }
-                parts.persistence.checkVersion();
-            } catch (IncompatibleProgramException e) {
-                parts.health.stopForProgram(e);
-            }
-            parts.keyTracker.sendInvalidations();
-            parts.persistence.commitIfDue(committed.get(i));
-        }
+        parts.applyBatcher.submit(() -> loop.applyEntries(committed, operations), bytes, isAwaited);
     }
 
     @Override
@@ -421,7 +357,7 @@ public final class StateMachineRunner implements RequestOutcomes {
 
     /** Sets the listener that the state machine thread calls after each batch that has changed the state. */
     public void onApplied(Runnable listener) {
-        appliedListener = listener;
+        loop.onApplied(listener);
     }
 
     /** Runs a task in a batch of the state machine thread. Thread-safe. */
@@ -538,96 +474,7 @@ public final class StateMachineRunner implements RequestOutcomes {
         return clients.openRemote(connection, term);
     }
 
-    private void runBatch(List<Runnable> tasks) {
-        parts.health.batchTimer.added(environment.nanoTime());
-        try {
-            runTasksAndReply(tasks);
-        } finally {
-            parts.health.batchTimer.done(1, environment.nanoTime());
-        }
-    }
-
-    private void runTasksAndReply(List<Runnable> tasks) {
-        parts.dispatcher.forwarded().trackAppended();
-        tasks.forEach(Runnable::run);
-        // Publish the index before the replies, so that a client's next request finds its write applied.
-        if (positionChanged) {
-            metrics.add("entries_applied", Math.max(0, state.index() - appliedIndex));
-            appliedIndex = state.index();
-            parts.persistence.onStateChanged();
-        }
-        parts.elementRestorer.endBatch();
-        parts.keyTracker.enforceLimits();
-        parts.keyTracker.sendInvalidations();
-        parts.replyScheduler.endBatch(positionChanged);
-        if (parts.keyTracker.hasUnsentInvalidations()) {
-            inbox.execute(() -> {}); // Reads have displaced keys from the tracking table; the next batch reports those.
-        }
-        parts.pubSub.endBatch(RedisHooks.of(state.machine()).pubSubRefusal());
-        parts.subscriberReporter.endBatch();
-        parts.heap.endBatch();
-        parts.applyBatcher.endBatch(positionChanged, hasWaitingClients());
-        if (parts.users.pollChanged()) {
-            clients.recheckPermissions();
-        }
-        if (positionChanged) {
-            positionChanged = false;
-            parts.startup.checkReplay();
-            if (state.outOfServiceError() == null) {
-                appliedTerm = state.term();
-                replicator.applied(appliedIndex);
-                parts.heap.applied(appliedIndex);
-                appliedListener.run();
-                parts.feedReader.onApplied();
-                parts.divergenceDetector.onApplied();
-                parts.tickScheduler.scheduleNextTick();
-            }
-        }
-        if (parts.startup.hasReplayedLog() && state.outOfServiceError() == null) {
-            try {
-                parts.persistence.schemas.endBatch();
-            } catch (IncompatibleProgramException e) {
-                parts.health.stopForProgram(e);
-            }
-        }
-        if (state.outOfServiceError() == null) {
-            parts.persistence.endBatch(parts.startup.hasReplayedLog());
-        }
-    }
-
-    private boolean hasWaitingClients() {
-        return parts.pending.hasDeferred()
-                || parts.keyTracker.hasClients()
-                || parts.pubSub.subscriptions().hasReceivers();
-    }
-
     public void onLocalDivergence(long index, long base, boolean again) {
         inbox.execute(() -> parts.rebuilder.onLocalDivergence(index, base, again));
-    }
-
-    private final class StateChangeHandler implements ReplicatedStateListener {
-        @Override
-        public void changed() {
-            positionChanged = true;
-            parts.users.applied(state.index(), state.users());
-            parts.directory.applied(state);
-            try {
-                parts.persistence.schemas.checkRecordedSchema();
-            } catch (IncompatibleProgramException e) {
-                parts.health.stopForProgram(e);
-            }
-        }
-
-        @Override
-        public void replaced() {
-            parts.persistence.onStateReplaced();
-            parts.divergenceDetector.onStateReplaced();
-            parts.comparer.onStateReplaced();
-            parts.failedSteps.onStateReplaced();
-            parts.replyScheduler.onStateReplaced();
-            parts.keyTracker.onStateReplaced();
-            parts.pubSub.subscriptions().onStateReplaced(state.index());
-            appliedIndex = state.index();
-        }
     }
 }

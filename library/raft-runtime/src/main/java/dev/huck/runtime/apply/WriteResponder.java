@@ -86,9 +86,9 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
         if (write.state() != OperationState.WAITING) {
             return false; // The client has already got UNKNOWN, and the write takes effect now.
         }
-        ReplyQueue replies = write.replies;
+        ReplyQueue replies = write.replies();
         boolean atHead = replies.queue.head() == write;
-        replies.guard().mustBeComplete(write.holdsBackLater);
+        replies.guard().mustBeComplete(write.holdsBackLater());
         times.begin();
         context.observer().begin(!write.isProxied()); // The leader counts the write of a proxy.
         boolean ended;
@@ -106,7 +106,7 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
         if (ended) {
             completeWrite(write, context, atHead);
         } else {
-            write.recorded = null;
+            write.setRecorded(null);
             blockedClients.onBlocked(write, new CommandPosition(context.index(), context.ordinal()));
             replyScheduler.touch(replies); // The client may have disconnected already.
         }
@@ -138,11 +138,11 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
     }
 
     private void completeWrite(QueuedClientCommand write, AppliedWriteContext context, boolean atHead) {
-        ReplyQueue replies = write.replies;
+        ReplyQueue replies = write.replies();
         boolean isDelivered = replies.guard().wasDelivered();
         replies.reads.onIndexShown(context.index());
         replyScheduler.touch(replies);
-        if (write.holdsBackLater) {
+        if (write.holdsBackLater()) {
             write.blocking().setDeliveryListener(isDelivered ? deliveryAcks.forLastCommand(context) : null);
         }
         if (atHead) {
@@ -151,7 +151,7 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
         } else {
             ReplyScheduler.markDone(write);
         }
-        if (write.holdsBackLater && (!isDelivered || write.state() == OperationState.FAILED)) {
+        if (write.holdsBackLater() && (!isDelivered || write.state() == OperationState.FAILED)) {
             write.blocking().markOrphaned();
             elementRestorer.add(context);
         }
@@ -175,17 +175,17 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
             }
             return ended;
         }
-        ReplyQueue replies = write.replies;
+        ReplyQueue replies = write.replies();
         boolean atHead = replies.queue.head() == write;
-        replies.guard().mustBeComplete(write.holdsBackLater);
+        replies.guard().mustBeComplete(write.holdsBackLater());
         QueuedClientCommand waiting = write;
         context.onClaim(() -> {
-            waiting.recorded = new RecordedReply(Long.MAX_VALUE);
-            replies.guard().redirect(waiting.recorded);
+            waiting.setRecorded(new RecordedReply(Long.MAX_VALUE));
+            replies.guard().redirect(waiting.recorded());
         });
         try {
             if (!commands.retryBlocked(command, context, mayBlock, replies.guard(), sinkFor(write, atHead))) {
-                write.recorded = null;
+                write.setRecorded(null);
                 return false;
             }
         } finally {
@@ -196,25 +196,25 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
         if (context.claim() != null && replies.guard().wasDelivered()) {
             awaitClaim(write, context);
         } else {
-            completeWrite(write, context, atHead && write.recorded == null);
+            completeWrite(write, context, atHead && write.recorded() == null);
         }
         return true;
     }
 
     private void awaitClaim(QueuedClientCommand write, AppliedWriteContext context) {
-        ReplyQueue replies = write.replies;
+        ReplyQueue replies = write.replies();
         replies.reads.onIndexShown(context.index());
         replyScheduler.touch(replies);
         if (replies.connection() instanceof ForwardedConnection) {
-            write.recorded = null;
+            write.setRecorded(null);
             write.markFailed(ReplyClaims.NOT_CLAIMED);
         } else if (replies.backpressure.isPaused()) {
-            write.recorded = null;
+            write.setRecorded(null);
             write.markFailed(NOT_READ);
             elementRestorer.add(context);
         } else {
             // The state machine keeps the same elements meanwhile, so the reply is not charged to the memory budget.
-            Objects.requireNonNull(write.recorded).markPrepaid();
+            Objects.requireNonNull(write.recorded()).markPrepaid();
             write.markDone();
             write.blocking().setDeliveryListener(deliveryAcks.forLastCommand(context));
             claims.begin(write, context);
@@ -226,10 +226,10 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
      * that are due.
      */
     private void answerEarlierOperations(QueuedClientCommand write, long writeNanos) {
-        ReplyQueue replies = write.replies;
+        ReplyQueue replies = write.replies();
         QueuedClientCommand next;
         for (QueuedClientCommand each = replies.queue.head(); each != null && each != write; each = next) {
-            next = each.next;
+            next = each.next();
             boolean atHead = replies.queue.head() == each;
             if (each instanceof QueuedRead read && !read.isDecided() && !needsLeaderReply(each, write)) {
                 ReplySink sink = sinkFor(each, atHead);
@@ -250,9 +250,9 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
      * between the read and the write, and this node has not seen that command at its position in the log.
      */
     private static boolean needsLeaderReply(QueuedClientCommand read, QueuedClientCommand write) {
-        for (QueuedClientCommand later = read.next;
+        for (QueuedClientCommand later = read.next();
                 read.isForwarded() && later != null && later != write;
-                later = later.next) {
+                later = later.next()) {
             if (later.isForwarded() && (later.isWrite() || later.isDecided())) {
                 return true;
             }
@@ -267,11 +267,11 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
      * @return the sink; null if the client has disconnected
      */
     private static @Nullable ReplySink sinkFor(QueuedClientCommand operation, boolean atHead) {
-        ReplySink sink = operation.replies.sink();
+        ReplySink sink = operation.replies().sink();
         if (sink == null || atHead) {
             return sink;
         }
-        operation.recorded = new RecordedReply(operation.replies.maxBufferedReplyBytes());
-        return operation.recorded;
+        operation.setRecorded(new RecordedReply(operation.replies().maxBufferedReplyBytes()));
+        return operation.recorded();
     }
 }

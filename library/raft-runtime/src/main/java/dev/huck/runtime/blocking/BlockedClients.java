@@ -107,7 +107,7 @@ public final class BlockedClients {
         }
         write.blocking().blockHere(id);
         local.put(id, write);
-        write.replies.setBlockedCommand(id);
+        write.replies().setBlockedCommand(id);
         if (!isCheckScheduled) {
             isCheckScheduled = true;
             lastReceivingAt = environment.nanoTime();
@@ -124,7 +124,7 @@ public final class BlockedClients {
     /** Records that a blocked write was retried and has completed. */
     public void onCompleted(CommandPosition id, QueuedClientCommand write) {
         local.remove(id);
-        write.replies.setBlockedCommand(null);
+        write.replies().setBlockedCommand(null);
         onCompletedAtLeader(write);
     }
 
@@ -134,7 +134,7 @@ public final class BlockedClients {
      */
     public void onBlockedAtLeader(QueuedClientCommand write, @Nullable CommandPosition id) {
         write.blocking().blockAtLeader(id);
-        write.replies.setBlockedAtLeader(write);
+        write.replies().setBlockedAtLeader(write);
         if (id != null) {
             atLeader.put(id, write);
         }
@@ -143,7 +143,7 @@ public final class BlockedClients {
     /** Stops tracking an answered operation if it was blocked at the leader. */
     public void onCompletedAtLeader(QueuedClientCommand operation) {
         if (operation.isBlockedAtLeader()) {
-            operation.replies.setBlockedAtLeader(null);
+            operation.replies().setBlockedAtLeader(null);
             atLeader.remove(operation.blockedAs());
         }
     }
@@ -152,7 +152,7 @@ public final class BlockedClients {
     public void onFailed(QueuedClientCommand operation) {
         onCompletedAtLeader(operation);
         if (operation.blockedAs() != null && local.remove(operation.blockedAs(), operation)) {
-            operation.replies.setBlockedCommand(null);
+            operation.replies().setBlockedCommand(null);
             scheduleSweep();
         }
     }
@@ -162,10 +162,10 @@ public final class BlockedClients {
      * command.
      */
     public void markOrphaned(QueuedClientCommand operation) {
-        if (!operation.holdsBackLater || !operation.blocking().markOrphaned()) {
+        if (!operation.holdsBackLater() || !operation.blocking().markOrphaned()) {
             return;
         }
-        CommandOrigin origin = operation.origin;
+        CommandOrigin origin = operation.origin();
         CommandPosition position = operation.blockedAs();
         if (position != null) {
             orphans.add(position);
@@ -200,7 +200,7 @@ public final class BlockedClients {
         }
         markOrphaned(operation);
         // The command blocked only after its client had left, so the connection's thread has not cancelled it.
-        if (!operation.replies.client.hasCancelled(id)) {
+        if (!operation.replies().client.hasCancelled(id)) {
             tickScheduler.propose(InternalLogCommands.cancel(id));
         }
         // If the command was already cancelled, equal table sizes may have hidden another blocked command without a
@@ -307,7 +307,7 @@ public final class BlockedClients {
         for (CommandPosition id : local.keySet().stream().filter(which).sorted().toList()) {
             QueuedClientCommand write = local.remove(id);
             if (write != null) {
-                write.replies.setBlockedCommand(null);
+                write.replies().setBlockedCommand(null);
                 action.accept(write);
             }
         }

@@ -57,7 +57,7 @@ public final class ReplyClaims {
         Command claim = Objects.requireNonNull(context.claim());
         write.blocking().awaitClaim(restorer.prepare(context));
         deliveryAcks.expectAck();
-        write.replies.probe(() -> thread.execute(() -> send(write, claim, 1)));
+        write.replies().probe(() -> thread.execute(() -> send(write, claim, 1)));
     }
 
     private void send(QueuedClientCommand write, Command claim, int attempt) {
@@ -86,6 +86,6 @@ public final class ReplyClaims {
             write.blocking().markOrphaned();
             write.markFailed(NOT_CLAIMED);
         }
-        onEnded.accept(write.replies);
+        onEnded.accept(write.replies());
     }
 }

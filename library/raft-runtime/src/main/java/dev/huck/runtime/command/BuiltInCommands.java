@@ -60,7 +60,6 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -95,8 +94,10 @@ public final class BuiltInCommands implements BuiltInCommandTable {
 
     private final List<CommandSpec> transportCommands;
     private final CommandCatalog transports;
-    /** The names of the built-in commands and the transport's commands. Filled by the constructor. */
-    private final Set<String> knownNames = new HashSet<>();
+    /** The names of the built-in commands and the transport's commands. */
+    private final Set<String> ownNames = new HashSet<>();
+    /** The names of all commands that are not ordinary commands of the state machine. */
+    private volatile Set<String> specialNames = ownNames;
 
     private final boolean refusesHidden;
     private final boolean isStandalone;
@@ -178,8 +179,8 @@ public final class BuiltInCommands implements BuiltInCommandTable {
         table.group("server");
         saving.declareSave(table);
         this.commands = table.build();
-        commands.specs().forEach(spec -> knownNames.add(spec.name()));
-        transportCommands.forEach(spec -> knownNames.add(spec.name()));
+        commands.specs().forEach(spec -> ownNames.add(spec.name()));
+        transportCommands.forEach(spec -> ownNames.add(spec.name()));
         this.overridable = commands.specs().stream()
                 .map(BuiltInCommands::firstWord)
                 .filter(name -> !commands.hasFlag(name, "reserved") && !name.startsWith("raft"))
@@ -214,17 +215,14 @@ public final class BuiltInCommands implements BuiltInCommandTable {
     }
 
     @Override
-    public @Nullable UnaryOperator<Command> groupCommand(String name) {
-        return groupCommands.get(name);
-    }
-
-    @Override
     public CommandLookup lookUp(Command command) {
-        if (!knownNames.contains(command.name())) {
-            return CommandLookup.NOT_FOUND; // The state machine's commands cost one hash lookup and no allocation.
+        String name = command.name();
+        if (!specialNames.contains(name)) {
+            return CommandLookup.NOT_FOUND; // An ordinary command costs one hash lookup and no allocation.
         }
-        boolean isBuiltIn = commands.contains(command.name()) && !isOverridden(command);
-        return new CommandLookup(isBuiltIn, isBuiltIn ? commands.spec(command) : transports.resolve(command));
+        boolean isBuiltIn = commands.contains(name) && !isOverridden(command);
+        CommandSpec spec = isBuiltIn ? commands.spec(command) : transports.resolve(command);
+        return CommandLookup.of(command, isBuiltIn, spec, mayBeAudited(name), groupCommands.get(name));
     }
 
     private boolean isOverridden(Command command) {
@@ -259,6 +257,9 @@ public final class BuiltInCommands implements BuiltInCommandTable {
                 .map(BuiltInCommands::firstWord)
                 .collect(Collectors.toCollection(HashSet::new));
         groupCommands = Map.copyOf(machine.groupCommands());
+        specialNames = Stream.of(ownNames, auditedNames, groupCommands.keySet())
+                .flatMap(Set::stream)
+                .collect(Collectors.toCollection(HashSet::new));
         List<String> shadowedCommands = declared.isEmpty() ? shadowedCommands(machine) : List.of();
         if (!shadowedCommands.isEmpty()) {
             String problem = "the machine has commands that never reach it, because the node answers them itself: "

@@ -1,8 +1,6 @@
 package dev.huck.runtime.connection;
 
 import dev.huck.raft.api.Command;
-import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The table of the built-in commands, which the node answers itself with any state machine. A command is looked up in
@@ -30,11 +28,4 @@ public interface BuiltInCommandTable {
      * @return true if the command has the flag {@code while_full}
      */
     boolean servesWhileFull(Command command);
-
-    /**
-     * Returns the translation of a state machine's command that stands for a {@code RAFT GROUP} command; null for any other
-     * command. Thread-safe.
-     */
-    @Nullable
-    UnaryOperator<Command> groupCommand(String name);
 }

@@ -186,7 +186,7 @@ final class ChannelSubscriptions {
 
         SubscriptionChange(Consumer<ClientSubscriptions> task) {
             this.task = task;
-            operation.changesSubscriptions = true;
+            operation.setChangesSubscriptions(true);
         }
 
         /**
@@ -197,7 +197,7 @@ final class ChannelSubscriptions {
             QueuedClientCommand previous = lastChangeAwaitingCount;
             if (!hasRun
                     && previous != null
-                    && previous.next == operation
+                    && previous.next() == operation
                     && !replies.client.isClosed()
                     && subscriptions().startNextGroup()) {
                 run();
@@ -228,8 +228,8 @@ final class ChannelSubscriptions {
             if (!hasRun) {
                 run();
                 // Of pipelined changes only the last one waits, so that they share log entries.
-                if (operation.next instanceof QueuedLocalCommand next
-                        && next.changesSubscriptions
+                if (operation.next() instanceof QueuedLocalCommand next
+                        && next.changesSubscriptions()
                         && subscriptions().canHoldMore()) {
                     return CompletableFuture.completedFuture(ChannelSubscriptions::writeNothing);
                 }

@@ -14,8 +14,11 @@ import org.jspecify.annotations.Nullable;
  * stated otherwise.
  */
 public interface ClientChannels {
-    /** @param options the read options; unset options are taken from the settings */
-    void submit(Command command, ReadOptions options, ConnectionSettings settings);
+    /**
+     * @param lookup the command in the table of the client's first channel
+     * @param options the read options; unset options are taken from the settings
+     */
+    void submit(Command command, CommandLookup lookup, ReadOptions options, ConnectionSettings settings);
 
     /** Lets the first channel write at most one reply, in order with the client's commands. */
     void answer(Consumer<GroupChannel> operation, ConnectionSettings settings);

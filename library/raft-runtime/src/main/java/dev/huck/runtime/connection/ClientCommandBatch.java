@@ -59,9 +59,9 @@ final class ClientCommandBatch {
             return false;
         }
         if (shared && chargedOperation != null) {
-            chargedOperation.cost -= command.heldBytes() - command.ownBytes();
+            chargedOperation.setCost(chargedOperation.cost() - (command.heldBytes() - command.ownBytes()));
         }
-        operation.cost = QueuedClientCommand.OVERHEAD + command.heldBytes();
+        operation.setCost(QueuedClientCommand.OVERHEAD + command.heldBytes());
         chargedOperation = operation;
         chargedCommand = command;
         append(operation);
@@ -74,7 +74,7 @@ final class ClientCommandBatch {
      * @return false if even that little memory is unavailable; the batch is then unchanged
      */
     boolean addMandatory(QueuedClientCommand operation) {
-        if (!backpressure.tryReserveBeyondLimit(operation.cost)) {
+        if (!backpressure.tryReserveBeyondLimit(operation.cost())) {
             return false;
         }
         append(operation);
@@ -83,8 +83,8 @@ final class ClientCommandBatch {
 
     /** Adds an operation whose memory the client's router has reserved. Returns true. */
     boolean addReserved(QueuedClientCommand operation, Command command) {
-        operation.cost = QueuedClientCommand.OVERHEAD + (long) command.encodedLength();
-        operation.isReserved = true;
+        operation.setCost(QueuedClientCommand.OVERHEAD + (long) command.encodedLength());
+        operation.setReserved(true);
         append(operation);
         return true;
     }
@@ -96,16 +96,16 @@ final class ClientCommandBatch {
             last.linkTo(operation);
         }
         last = operation;
-        operation.readsBefore = allReads;
+        operation.setReadsBefore(allReads);
         if (count == 0) {
             arrivedAt = clock.getAsLong();
         }
-        operation.arrivedAt = arrivedAt;
+        operation.setArrivedAt(arrivedAt);
         if (operation instanceof QueuedRead) {
             if (reads++ == 0) {
                 readsAt = count == 0 ? arrivedAt : clock.getAsLong();
             }
-            operation.startedAt = readsAt;
+            operation.setStartedAt(readsAt);
             allReads++;
         }
         count++;

@@ -18,8 +18,6 @@ import dev.huck.runtime.apply.StateMachineRunner;
 import dev.huck.runtime.apply.StateMachineStartup;
 import dev.huck.runtime.engine.ConnectionMemoryView;
 import dev.huck.runtime.entry.SessionTag;
-import dev.huck.runtime.logging.AuditLog;
-import dev.huck.runtime.logging.AuditLog.Actor;
 import dev.huck.runtime.reply.ApplicationErrors;
 import dev.huck.runtime.user.AclUser;
 import dev.huck.runtime.user.ConnectionPrincipal;
@@ -51,25 +49,15 @@ public final class ClientSession
 
     /** Null if the client stays in its group. */
     private final @Nullable RouterFactory routers;
-
-    private final StartupAdmission admission;
+    private final ClientLogin login;
+    private final SessionAudit audit;
     private final RefusedSelection selection = new RefusedSelection();
 
     private volatile ClientChannels channels;
     private volatile ConnectionSettings settings;
-    /** The client's user; null for a client with all permissions. */
-    private volatile @Nullable ConnectionPrincipal principal;
 
     private volatile String selectedGroup;
     private int unflushedCommands;
-    /** Whether the engine has answered an {@code AUTH} of this client. */
-    private boolean usesLogin;
-
-    /** Null until the client's first audited command. */
-    private @Nullable SessionAudit audit;
-
-    private volatile boolean isAudited;
-    private volatile String forwardedFor = "";
 
     /**
      * Whether the commands that the router has accepted leave the client in {@code MULTI}. Those commands may still be
@@ -93,14 +81,13 @@ public final class ClientSession
         this.context = context;
         this.runner = runner;
         this.resolver = new CommandResolver(context);
-        this.principal = principal;
-        this.admission = new StartupAdmission(context, principal == null, this::setPrincipal);
+        this.login = new ClientLogin(context, principal, user -> settings = settings.withLogin(user.login()));
         this.settings = ConnectionSettings.INITIAL.withLogin(principal == null ? null : principal.login());
         this.home = new GroupChannel(connection, context, runner, kind, 0, principal);
         this.channels = home;
         this.routers = kind == ClientKind.EXTERNAL && context.group() instanceof RouterFactory factory ? factory : null;
         this.selectedGroup = context.group().name();
-        this.isAudited = kind == ClientKind.EXTERNAL;
+        this.audit = new SessionAudit(connection, kind == ClientKind.EXTERNAL);
         if (principal != null) {
             context.connections().register(this);
         }
@@ -143,11 +130,10 @@ public final class ClientSession
         selectedGroup = group;
     }
 
-    /** Returns the channels, after opening a router if the cluster has shards, or if the command selects a group. */
-    private ClientChannels channelsFor(@Nullable Command command) {
+    /** Returns the channels, after opening a router if the cluster has shards, or if a command selects another group. */
+    private ClientChannels channels(boolean selects) {
         ClientChannels current = channels;
         if (current instanceof GroupChannel) {
-            boolean selects = command != null && selectsAnotherGroup(command);
             if (routers != null
                     && !runner.startup().isStarting()
                     && ((selects && isLoggedIn())
@@ -161,47 +147,60 @@ public final class ClientSession
         return current;
     }
 
-    private boolean selectsAnotherGroup(Command command) {
-        String group = home.groupSelectedBy(command);
-        return group != null && !group.equals(context.group().name()) && !home.collects(command);
-    }
-
-    // ---- commands
-
     @Override
     public void submit(Command command) {
-        if (command.name().equals("auth") && isLogin(command)) {
+        CommandLookup lookup = home.lookUp(command);
+        if (command.name().equals("auth") && !lookup.isFound() && login.takesAuth(() -> knows(command))) {
             submitLogin(command);
         } else {
-            submit(command, ReadOptions.DEFAULT);
+            submit(command, lookup, ReadOptions.DEFAULT);
         }
     }
 
     /** Submits a command with its own read options; unset options are taken from the settings. */
     public void submit(Command command, ReadOptions options) {
+        submit(command, home.lookUp(command), options);
+    }
+
+    private void submit(Command command, CommandLookup lookup, ReadOptions options) {
         unflushedCommands++;
-        if ((!admission.isComplete() || selection.exists()) && refuse(command)) {
+        if ((!login.admission().isComplete() || selection.exists()) && refuse(command, lookup)) {
             return;
         }
-        ClientChannels to = channelsFor(command);
-        if (ReadOptionsSyntax.isChange(command)) {
+        String group = lookup.selectedGroup();
+        ClientChannels to = channels(group != null && !group.equals(context.group().name()) && !home.collects(command));
+        if (lookup.isBuiltIn() && ReadOptionsSyntax.isChange(command)) {
             changeReadOptions(command);
         }
-        ClientChannels.ReplyObserver observer = context.commands().mayBeAudited(command.name()) ? audit(command) : null;
-        to.submit(command, options, settings());
+        ClientChannels.ReplyObserver observer = lookup.mayBeAudited() ? audit(command, lookup) : null;
+        to.submit(command, lookup, options, settings());
         if (observer != null) {
             to.observeReply(observer, settings);
         }
     }
 
+    private ClientChannels.@Nullable ReplyObserver audit(Command command, CommandLookup lookup) {
+        boolean isQueued = channels instanceof GroupChannel ? home.caller().isInTransaction() : isInTransaction;
+        String user = isTrusted() || !isLoggedIn() ? null : user();
+        ResolvedCommand audited = SessionTag.isTagged(command)
+                ? resolver.lookUp(SessionTag.carried(command))
+                : resolver.resolve(command, lookup, null, any -> false);
+        return audit.begin(audited, user, selectedGroup, database(), isQueued);
+    }
+
+    /** Thread-safe. */
+    SessionAudit audit() {
+        return audit;
+    }
+
     /** Answers with an error and returns true if the node does not know the users, or if the client's selection was refused. */
-    private boolean refuse(Command command) {
+    private boolean refuse(Command command, CommandLookup lookup) {
         String notAdmitted = admissionRefusal(command);
         boolean isQueued = collects(command);
-        if (!isQueued && home.groupSelectedBy(command) != null) {
+        if (!isQueued && lookup.selectedGroup() != null) {
             selection.setGroupRefused(notAdmitted != null);
         }
-        String error = notAdmitted == null && isLoggedIn() ? selection.refusal(command, context) : notAdmitted;
+        String error = notAdmitted == null && isLoggedIn() ? selection.refusal(command, lookup) : notAdmitted;
         if (error == null) {
             return false;
         }
@@ -217,42 +216,11 @@ public final class ClientSession
     }
 
     private @Nullable String admissionRefusal(Command command) {
-        String refusal = admission.refusal(command, principal);
-        if (admission.isRevoked()) {
+        String refusal = login.admission().refusal(command, login.principal());
+        if (login.admission().isRevoked()) {
             home.replies().abort();
         }
         return refusal;
-    }
-
-    /** Returns the observer that writes the command's audit line; null if the command gets no line. */
-    private ClientChannels.@Nullable ReplyObserver audit(Command sent) {
-        Command command = SessionTag.isTagged(sent) ? SessionTag.carried(sent) : sent;
-        if (!isAudited
-                || !context.commands().mayBeAudited(command.name())
-                || !AuditLog.isAudited(resolver.lookUp(command).spec())) {
-            return null;
-        }
-        if (audit == null) {
-            audit = new SessionAudit();
-        }
-        String user = isTrusted() || !isLoggedIn() ? null : user();
-        boolean isQueued = channels instanceof GroupChannel ? home.caller().isInTransaction() : isInTransaction;
-        boolean hasNoReply = command.name().equals("shutdown")
-                && context.commands().lookUp(command).isBuiltIn();
-        return audit.begin(
-                new Actor(user, connection.remote(), forwardedFor, selectedGroup, database()),
-                command,
-                isQueued || hasNoReply);
-    }
-
-    /** Leaves the audit lines out, for a client that runs a part of another client's command. Thread-safe. */
-    void skipAudit() {
-        isAudited = false;
-    }
-
-    /** Thread-safe. */
-    void setForwardedFor(String address) {
-        forwardedFor = address;
     }
 
     /** The change applies to the next command at once, although a channel confirms it only after the earlier replies. */
@@ -309,7 +277,7 @@ public final class ClientSession
     @Override
     public boolean knows(Command command) {
         Machine machine = channels.machine();
-        if (context.commands().lookUp(command).isBuiltIn()
+        if (home.lookUp(command).isBuiltIn()
                 || (machine != null && machine.commands().contains(command.name()))) {
             return true;
         }
@@ -324,7 +292,7 @@ public final class ClientSession
         if (machine == null) {
             return true;
         }
-        CommandLookup lookup = context.commands().lookUp(command);
+        CommandLookup lookup = home.lookUp(command);
         CommandSpec spec = lookup.isFound() ? lookup.spec() : machine.commands().spec(command);
         return spec == null
                 ? machine.commands().specs().isEmpty()
@@ -333,7 +301,7 @@ public final class ClientSession
 
     @Override
     public boolean mustWaitForStartup(Command command) {
-        return home.mustWaitForStartup(command) || admission.mustWait(command, principal);
+        return home.mustWaitForStartup(command) || login.admission().mustWait(command, login.principal());
     }
 
     @Override
@@ -345,13 +313,13 @@ public final class ClientSession
     public @Nullable String refusal(Command command) {
         String notAdmitted = admissionRefusal(command);
         return notAdmitted == null
-                ? resolver.resolve(command, principal, this::collects).refusal()
+                ? resolver.resolve(command, login.principal(), this::collects).refusal()
                 : notAdmitted;
     }
 
     /** Like {@link #refusal}, but records no denial, because a channel will check the command in its turn. */
     private boolean mayRun(Command command) {
-        ConnectionPrincipal user = principal;
+        ConnectionPrincipal user = login.principal();
         return user == null || resolver.mayRun(command, user);
     }
 
@@ -388,44 +356,30 @@ public final class ClientSession
     public boolean collects(Command command) {
         return channels instanceof GroupChannel
                 ? home.collects(command)
-                : isInTransaction && !context.commands().lookUp(command).hasFlag("never_queued");
+                : isInTransaction && !home.lookUp(command).hasFlag("never_queued");
     }
 
     // ---- the login
 
     /** Whether the client has all permissions without a login. */
     public boolean isTrusted() {
-        return principal == null;
-    }
-
-    /**
-     * Whether the engine must answer an {@code AUTH} that the transport has submitted. A transport with its own {@code AUTH}
-     * submits it only for a transaction. A state machine's {@code AUTH} is older than the engine's, so it stays in use for
-     * clients that need no login.
-     */
-    private boolean isLogin(Command auth) {
-        return !isTrusted()
-                && !context.commands().lookUp(auth).isFound()
-                && (usesLogin || !isLoggedIn() || !knows(auth));
+        return login.principal() == null;
     }
 
     /** Answers {@code AUTH [user] password}. */
     void submitLogin(Command auth) {
-        usesLogin = true;
+        login.onAuth();
         int last = auth.count() - 1;
-        String error;
-        if (last < 0 || last > 1) {
-            error = ApplicationErrors.message(CommandException.wrongNumberOfArguments(auth));
-        } else {
-            error = login(last == 0 ? null : auth.string(0), auth.bytes(last));
-        }
+        String error = last < 0 || last > 1
+                ? ApplicationErrors.message(CommandException.wrongNumberOfArguments(auth))
+                : login(last == 0 ? null : auth.string(0), auth.bytes(last));
         reply(error == null ? ReplySink::ok : sink -> sink.error(error));
     }
 
     /** Only a client of the node's port may name a group. An in-process client may serve several users, as for HTTP. */
     @Override
     public @Nullable String login(@Nullable String user, byte[] password) {
-        ConnectionPrincipal before = principal;
+        ConnectionPrincipal before = login.principal();
         if (before == null) {
             return null;
         }
@@ -438,8 +392,7 @@ public final class ClientSession
         String error =
                 result.error() == null && group != null ? groupRefusal(result.principal(), group) : result.error();
         if (error == null) {
-            setPrincipal(result.principal());
-            admission.onLogin(password);
+            login.onLogin(result.principal(), password);
             selection.setLoginRefused(false);
             if (group != null) {
                 select(group);
@@ -469,20 +422,14 @@ public final class ClientSession
                 : "ERR a group can only be selected in database 0, and outside of a transaction";
     }
 
-    private void setPrincipal(ConnectionPrincipal user) {
-        principal = user;
-        settings = settings.withLogin(user.login());
-    }
-
     @Override
     public boolean isLoggedIn() {
-        ConnectionPrincipal user = principal;
-        return user == null || user.isAuthenticated();
+        return login.isLoggedIn();
     }
 
     @Override
     public String user() {
-        ConnectionPrincipal user = principal;
+        ConnectionPrincipal user = login.principal();
         return user == null ? AclUser.DEFAULT : user.displayName();
     }
 
@@ -493,7 +440,7 @@ public final class ClientSession
 
     @Override
     public void recheckPermissions() {
-        ConnectionPrincipal user = principal;
+        ConnectionPrincipal user = login.principal();
         if (user != null && (user.hasLostGroup(selectedGroup) || !home.isPermittedFor(user))) {
             home.replies().abort();
         }
@@ -501,11 +448,11 @@ public final class ClientSession
 
     /** See {@link PermissionHolder}. Thread-safe. */
     void disconnectUnlessPermitted(Command command) {
-        ConnectionPrincipal present = principal;
+        ConnectionPrincipal present = login.principal();
         if (present != null) {
             ConnectionPrincipal user = present.with(present.login(), selectedGroup);
             Machine machine = channels.machine();
-            CommandLookup lookup = context.commands().lookUp(command);
+            CommandLookup lookup = home.lookUp(command);
             CommandSpec spec = lookup.isFound() || machine == null
                     ? lookup.spec()
                     : machine.commands().spec(command);
@@ -515,7 +462,7 @@ public final class ClientSession
 
     @Override
     public boolean disconnectIfUserIs(String name) {
-        ConnectionPrincipal user = principal;
+        ConnectionPrincipal user = login.principal();
         boolean hasUser = user != null && user.name().equals(Latin1Strings.of(name));
         if (hasUser) {
             home.replies().abort();
@@ -534,7 +481,7 @@ public final class ClientSession
 
     @Override
     public boolean select(int database) {
-        ClientChannels current = channelsFor(null);
+        ClientChannels current = channels(false);
         selection.setDatabaseRefused(true);
         if (database != 0 && current.usesShards()) {
             throw new CommandException("ERR SELECT is not allowed in cluster mode");
@@ -575,7 +522,7 @@ public final class ClientSession
 
     @Override
     public boolean track(RedisSession.@Nullable TrackingOptions options) {
-        ClientChannels current = channelsFor(null);
+        ClientChannels current = channels(false);
         Machine machine = current.machine();
         if (options != null && (machine == null || !machine.reportsKeys())) {
             current.answer(channel -> channel.error(NO_TRACKING_ERROR), settings());
@@ -589,11 +536,7 @@ public final class ClientSession
     @Override
     public void reset() {
         settings = ConnectionSettings.INITIAL;
-        ConnectionPrincipal user = principal;
-        if (user != null) {
-            setPrincipal(user.loggedOut());
-        }
-        admission.onLogout();
+        login.onLogout();
         selection.setGroupRefused(false);
         selection.setDatabaseRefused(false);
         channels.reset(settings());
@@ -689,9 +632,7 @@ public final class ClientSession
     public void closed() {
         context.connections().unregister(this);
         channels.closed();
-        if (audit != null) {
-            audit.closed();
-        }
+        audit.closed();
     }
 
     @Override

@@ -98,7 +98,7 @@ final class CommandPipeline {
     boolean enqueuePrepared(QueuedClientCommand operation, Command command) {
         holdBack(operation, true);
         boolean isAdded = enqueue(operation, command);
-        if (isAdded && operation.holdsBackLater) {
+        if (isAdded && operation.holdsBackLater()) {
             forReplicator.add(operation);
         }
         return isAdded;
@@ -111,7 +111,7 @@ final class CommandPipeline {
         }
         holdBack(operation, true);
         enqueueMandatory(operation);
-        if (!dropped && operation.holdsBackLater) {
+        if (!dropped && operation.holdsBackLater()) {
             forReplicator.add(operation);
         }
     }
@@ -126,8 +126,8 @@ final class CommandPipeline {
      * forwarded commands, because the follower already does.
      */
     void holdBack(QueuedClientCommand operation, boolean isNeeded) {
-        operation.holdsBackLater = isNeeded && replies.term == 0;
-        batchHoldsBack |= operation.holdsBackLater;
+        operation.setHoldsBackLater(isNeeded && replies.term == 0);
+        batchHoldsBack |= operation.holdsBackLater();
     }
 
     /**
@@ -148,7 +148,7 @@ final class CommandPipeline {
     /** Adds an operation to the batch, or queues a BUSY reply if the budget has no memory for the command. */
     boolean enqueue(QueuedClientCommand operation, Command command) {
         if (isReserved ? batch.addReserved(operation, command) : batch.add(operation, command)) {
-            operation.callCounter = callCounter;
+            operation.setCallCounter(callCounter);
             callCounter = null;
             return true;
         }
@@ -162,7 +162,7 @@ final class CommandPipeline {
      * closed, and the client gets only the earlier replies.
      */
     void enqueueMandatory(QueuedClientCommand operation) {
-        operation.callCounter = callCounter;
+        operation.setCallCounter(callCounter);
         callCounter = null;
         if (!batch.addMandatory(operation)) {
             LOG.warn("closing {}: the pending commands of this node's clients use too much memory", replies);
@@ -236,7 +236,7 @@ final class CommandPipeline {
         long length = message.length() <= MAX_UNCHARGED_ERROR_LENGTH ? 0 : 2L * message.length();
         boolean kept = backpressure.hasMemoryFor(length);
         QueuedClientCommand error = new QueuedLocalCommand(replies, kept ? write : sink -> sink.error(BUSY));
-        error.cost += kept ? length : 0;
+        error.setCost(error.cost() + (kept ? length : 0));
         enqueueMandatory(error);
     }
 
@@ -282,7 +282,7 @@ final class CommandPipeline {
             }
         }
         for (int i = 0; i < requests.size(); i++) {
-            requests.get(i).requeuedBefore = order;
+            requests.get(i).setRequeuedBefore(order);
         }
         return true;
     }

@@ -9,7 +9,6 @@ import dev.huck.runtime.user.AclScope;
 import dev.huck.runtime.user.ConnectionPrincipal;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Looks a client's commands up in the tables of one group, and checks the client's permissions. Thread-safe. */
@@ -29,7 +28,12 @@ final class CommandResolver {
      * @param isInTransaction tells whether the command is part of a transaction; evaluated only if the command is denied
      */
     ResolvedCommand resolve(Command command, @Nullable ConnectionPrincipal user, Predicate<Command> isInTransaction) {
-        CommandLookup lookup = commands.lookUp(command);
+        return resolve(command, commands.lookUp(command), user, isInTransaction);
+    }
+
+    /** Resolves a command that has been looked up. */
+    ResolvedCommand resolve(
+            Command command, CommandLookup lookup, @Nullable ConnectionPrincipal user, Predicate<Command> isInTransaction) {
         CommandSpec spec = specOf(command, lookup);
         boolean isLimited = user != null && !user.hasAllPermissions();
         return new ResolvedCommand(
@@ -89,7 +93,7 @@ final class CommandResolver {
 
     private AclScope scopeOf(
             Command command, CommandLookup lookup, @Nullable CommandSpec spec, ConnectionPrincipal user) {
-        Command meant = lookup.isFound() ? null : asGroupCommand(command);
+        Command meant = lookup.isFound() ? null : lookup.asGroupCommand(command);
         return meant == null
                 ? AclScope.of(spec, command, user.group())
                 : AclScope.of(commands.lookUp(meant).spec(), meant, user.group());
@@ -100,17 +104,6 @@ final class CommandResolver {
         return spec != null
                 && spec.flags().contains("carries_command")
                 && !spec.flags().contains("internal");
-    }
-
-    /** Returns the {@code RAFT GROUP} command that a state machine's command stands for; null if there is none. */
-    @Nullable
-    Command asGroupCommand(Command command) {
-        UnaryOperator<Command> translation = commands.groupCommand(command.name());
-        try {
-            return translation == null ? null : translation.apply(command);
-        } catch (RuntimeException invalid) {
-            return null; // Submitting the command reports the error.
-        }
     }
 
     private static @Nullable String arityError(CommandSpec spec, Command command) {

@@ -129,22 +129,27 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
         return this;
     }
 
-    /** Looks a command up, and checks the permissions of the client's user. */
-    public ResolvedCommand resolve(Command command) {
-        return resolver.resolve(command, caller.principal(), isInTransaction);
+    /** Looks a command up in this group's table. */
+    public CommandLookup lookUp(Command command) {
+        return context.commands().lookUp(command);
+    }
+
+    /** Finds the description of a command, and checks the permissions of the client's user. */
+    public ResolvedCommand resolve(Command command, CommandLookup lookup) {
+        return resolver.resolve(command, lookup, caller.principal(), isInTransaction);
     }
 
     @Override
-    public void submit(Command command, ReadOptions options, ConnectionSettings settings) {
+    public void submit(Command command, CommandLookup lookup, ReadOptions options, ConnectionSettings settings) {
         if (!pipeline.isClosed()) {
-            using(settings).submit(resolve(command), options);
+            using(settings).submit(resolve(command, lookup), options);
         }
     }
 
     @Override
     public void submit(Command command, ReadOptions options) {
         context.counters().commands.increment();
-        submit(command, options, ConnectionSettings.INITIAL);
+        submit(command, lookUp(command), options, ConnectionSettings.INITIAL);
     }
 
     /** Submits a command that the client's router has resolved, and whose memory that router has reserved. */
@@ -160,7 +165,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
     public void submitPart(Command tagged, ReadOptions options) {
         if (!pipeline.isClosed()) {
             Command part = context.group().isShard() ? PartTag.unwrap(tagged) : tagged;
-            submit(resolve(part), tagged, options);
+            submit(resolve(part, lookUp(part)), tagged, options);
         }
     }
 
@@ -229,7 +234,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
     /** Handles a state machine's command that stands for a {@code RAFT GROUP} command; returns false for any other. */
     private boolean submitAsGroupCommand(ResolvedCommand resolved) {
         Command command = resolved.command();
-        UnaryOperator<Command> translation = context.commands().groupCommand(command.name());
+        UnaryOperator<Command> translation = resolved.lookup().translation();
         if (translation == null) {
             return false;
         }
@@ -268,7 +273,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
     boolean collects(Command command) {
         try {
             return caller.attachment() != null
-                    && isQueuedByMachine(command, context.commands().lookUp(command));
+                    && isQueuedByMachine(command, lookUp(command));
         } catch (CommandException e) {
             return true;
         }
@@ -295,32 +300,12 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
         return queuer.isRecognized(command);
     }
 
-    /**
-     * Returns the name of the group that a command selects, also in the state machine's own words; otherwise null. The name is empty
-     * if the command has the wrong number of arguments.
-     */
-    public @Nullable String groupSelectedBy(Command command) {
-        Command meant = command;
-        if (context.commands().groupCommand(command.name()) != null) {
-            Command translated = resolver.asGroupCommand(command);
-            meant = translated == null ? resolver.asGroupCommand(Command.of(command.name(), "")) : translated;
-        }
-        if (meant == null
-                || meant.count() < 2
-                || !meant.name().equals("raft")
-                || !meant.is(0, "group")
-                || !meant.is(1, "use")) {
-            return null;
-        }
-        return meant.count() == 3 ? meant.string(2) : "";
-    }
-
     /** Whether a user may select a group, by {@code RAFT GROUP USE} or in the state machine's own words. */
     boolean maySelect(ConnectionPrincipal user, String group) {
         return Stream.concat(
                         Stream.of(Command.of("raft", "group", "use", group)),
                         context.machine().groupCommands().keySet().stream().map(name -> Command.of(name, group)))
-                .anyMatch(command -> group.equals(groupSelectedBy(command)) && resolver.mayRun(command, user));
+                .anyMatch(command -> group.equals(lookUp(command).selectedGroup()) && resolver.mayRun(command, user));
     }
 
     /** {@code PING} waits too, because tools take its reply as the sign that the node has started. */
@@ -345,12 +330,13 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
      */
     public void submitInSession(Command command) {
         Command carried = SessionTag.carried(command);
-        Command meant = resolver.asGroupCommand(carried);
+        CommandLookup lookup = lookUp(carried);
+        Command meant = lookup.asGroupCommand(carried);
         if (meant != null && changesNothing(meant)) {
             context.commands().submit(this, meant);
             return;
         }
-        if (meant != null || context.commands().lookUp(carried).isBuiltIn()) {
+        if (meant != null || lookup.isBuiltIn()) {
             throw new CommandException(
                     "ERR this command is answered by the node itself: send it outside of the session");
         }
@@ -375,7 +361,7 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
 
     /** Whether a {@code RAFT GROUP} command changes neither a group nor the connection's choice of a group. */
     private boolean changesNothing(Command groupCommand) {
-        CommandSpec spec = context.commands().lookUp(groupCommand).spec();
+        CommandSpec spec = lookUp(groupCommand).spec();
         AclScope scope = AclScope.of(spec, groupCommand, null);
         return !scope.needsAllGroups()
                 && (scope.group() == null || caller.group().equals(scope.group()));

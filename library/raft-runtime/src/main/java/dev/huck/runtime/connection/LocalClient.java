@@ -331,7 +331,7 @@ public final class LocalClient implements InternalClient, ForwardingAware, Permi
     /** Makes a new in-process client write no audit lines, because it runs parts of a command that has its own line. */
     public static Client withoutAudit(Client client) {
         if (client instanceof LocalClient local) {
-            local.session.skipAudit();
+            local.session.audit().turnOff();
         }
         return client;
     }
@@ -343,7 +343,7 @@ public final class LocalClient implements InternalClient, ForwardingAware, Permi
 
     @Override
     public void setForwardedFor(String address) {
-        session.setForwardedFor(address);
+        session.audit().setForwardedFor(address);
     }
 
     /** Runs on the state machine thread, which runs no task until the node has started. */

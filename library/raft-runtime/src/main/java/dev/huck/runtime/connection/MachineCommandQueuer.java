@@ -81,7 +81,7 @@ final class MachineCommandQueuer {
 
     private void markTracking(QueuedClientCommand operation) {
         if (subscriptions.isTracking()) {
-            operation.tracking = caller.settings().isCacheable() ? Tracking.CACHEABLE : Tracking.ON;
+            operation.setTracking(caller.settings().isCacheable() ? Tracking.CACHEABLE : Tracking.ON);
         }
     }
 
@@ -103,7 +103,7 @@ final class MachineCommandQueuer {
     /** Queues a command that a follower has already routed as a write. */
     void writeRouted(Command command, @Nullable CommandOrigin origin, long rank) {
         QueuedWrite write = new QueuedWrite(replies, command, WriteExecutor.APPLY_TIME_RESPONDER);
-        write.origin = origin;
+        write.setOrigin(origin);
         if (rank != QueuedWrite.NO_RANK) {
             write.blocking().setRank(rank);
         }
@@ -163,7 +163,7 @@ final class MachineCommandQueuer {
         switch (routing.call()) {
             case WRITE -> {
                 QueuedWrite write = new QueuedWrite(replies, whole, routing.responder());
-                write.actor = replies.term == 0 ? caller.actor() : null;
+                write.setActor(replies.term == 0 ? caller.actor() : null);
                 if (routing.mayBlock()) {
                     write.blocking().setRank(QueuedWrite.LAST_RANK);
                 }
@@ -211,7 +211,7 @@ final class MachineCommandQueuer {
                 return execution.begin();
             });
             markTracking(prepared);
-            prepared.onClientLeft = execution::onClientLeft;
+            prepared.setOnClientLeft(execution::onClientLeft);
             pipeline.enqueuePrepared(prepared, command);
         }
     }
@@ -268,9 +268,9 @@ final class MachineCommandQueuer {
                 options.minIndex(),
                 epoch);
         read.route(routing);
-        read.isNoTouch = caller.isNoTouch();
-        read.dependsOnCaller = caller.wasInspected() || subscriptions.isTracking() || read.isNoTouch;
-        read.mayBeShort = allowsShortReads && !subscriptions.isTracking();
+        read.setNoTouch(caller.isNoTouch());
+        read.setDependsOnCaller(caller.wasInspected() || subscriptions.isTracking() || read.isNoTouch());
+        read.setMayBeShort(allowsShortReads && !subscriptions.isTracking());
         markTracking(read);
         if (read.consistency() != Consistency.LOW) {
             pipeline.enqueueForReplicator(read, command);

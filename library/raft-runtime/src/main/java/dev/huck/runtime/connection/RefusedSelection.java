@@ -23,10 +23,9 @@ public final class RefusedSelection {
     RefusedSelection() {}
 
     /** Whether a command of the default group's channel reaches the selected group, or may do so. */
-    public static boolean concernsGroup(Command command, SharedConnectionContext context) {
-        CommandLookup lookup = context.commands().lookUp(command);
+    public static boolean concernsGroup(Command command, CommandLookup lookup) {
         if (!lookup.isFound()) {
-            return context.commands().groupCommand(command.name()) == null;
+            return lookup.translation() == null;
         }
         boolean concernsNode = command.name().equals("acl")
                 || (command.name().equals("raft") && command.count() > 0 && command.is(0, "group"));
@@ -52,15 +51,15 @@ public final class RefusedSelection {
 
     /** Returns the error for a command that would reach data that the client has not chosen; otherwise null. */
     @Nullable
-    String refusal(Command command, SharedConnectionContext context) {
-        if (!exists() || !concernsGroup(command, context)) {
+    String refusal(Command command, CommandLookup lookup) {
+        if (!exists() || !concernsGroup(command, lookup)) {
             return null;
         }
         if (isGroupRefused || isLoginRefused) {
             return GROUP_ERROR;
         }
         return SessionTag.isTagged(command)
-                        || !context.commands().lookUp(command).isFound()
+                        || !lookup.isFound()
                 ? DATABASE_ERROR
                 : null;
     }

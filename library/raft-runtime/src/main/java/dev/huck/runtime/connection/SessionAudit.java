@@ -1,5 +1,6 @@
 package dev.huck.runtime.connection;
 
+import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.Command;
 import dev.huck.runtime.logging.AuditLog;
 import dev.huck.runtime.logging.AuditLog.Actor;
@@ -15,14 +16,38 @@ import org.jspecify.annotations.Nullable;
 final class SessionAudit {
     private final Queue<PendingLine> pending = new ConcurrentLinkedQueue<>();
 
+    private final ClientConnection connection;
+    private volatile boolean isOn;
+    private volatile String forwardedFor = "";
+
+    SessionAudit(ClientConnection connection, boolean isOn) {
+        this.connection = connection;
+        this.isOn = isOn;
+    }
+
+    /** Leaves the lines out, for a client that runs a part of another client's command. Thread-safe. */
+    void turnOff() {
+        isOn = false;
+    }
+
+    /** Thread-safe. */
+    void setForwardedFor(String address) {
+        forwardedFor = address;
+    }
+
     /**
-     * Returns the observer that writes a command's line.
-     *
-     * @param isLoggedWhenRun whether the command gets its line here only if it is refused: a part of a transaction, or
-     *     {@code SHUTDOWN}, which has no reply
+     * Returns the observer that writes a command's line; null if the command gets no line. A part of a transaction gets its line
+     * here only if it is refused, and so does {@code SHUTDOWN}, which has no reply.
      */
-    ClientChannels.ReplyObserver begin(Actor actor, Command command, boolean isLoggedWhenRun) {
-        PendingLine line = new PendingLine(actor, RedactedCommand.of(command), isLoggedWhenRun);
+    ClientChannels.@Nullable ReplyObserver begin(
+            ResolvedCommand resolved, @Nullable String user, String group, int database, boolean isQueued) {
+        if (!isOn || !resolved.lookup().mayBeAudited() || !AuditLog.isAudited(resolved.spec())) {
+            return null;
+        }
+        Command command = resolved.command();
+        boolean hasNoReply = command.name().equals("shutdown") && resolved.lookup().isBuiltIn();
+        Actor actor = new Actor(user, connection.remote(), forwardedFor, group, database);
+        PendingLine line = new PendingLine(actor, RedactedCommand.of(command), isQueued || hasNoReply);
         pending.add(line);
         return line;
     }

@@ -88,8 +88,8 @@ public final class ForwardedWriteTracker {
 
     /** Tracks a forwarded write again, because its entry has failed and may be replayed. */
     public void resumeTracking(QueuedClientCommand write) {
-        if (write.origin != null && write.isForwarded()) {
-            sent.put(write.origin.number(), write);
+        if (write.origin() != null && write.isForwarded()) {
+            sent.put(write.origin().number(), write);
         }
     }
 
@@ -104,8 +104,8 @@ public final class ForwardedWriteTracker {
             QueuedClientCommand operation = operations.get(i);
             if (operation.isWrite()) {
                 operation.markForwarded(true);
-                operation.origin = new CommandOrigin(store, ++number);
-                operation.startedAt = operation.arrivedAt;
+                operation.setOrigin(new CommandOrigin(store, ++number));
+                operation.setStartedAt(operation.arrivedAt());
                 hasWrites = true;
             }
         }
@@ -143,10 +143,10 @@ public final class ForwardedWriteTracker {
         // A node that has just joined does not know the members yet, but needs the origin to acknowledge the delivery
         // of a blocking command's reply.
         boolean isNeeded =
-                !state.configuration().members().isEmpty() || (operation.isForwarded() && operation.holdsBackLater);
+                !state.configuration().members().isEmpty() || (operation.isForwarded() && operation.holdsBackLater());
         boolean isMarked = operation.isWrite() && isNeeded;
         if (isMarked) {
-            operation.origin = new CommandOrigin(store, lastNumber.incrementAndGet());
+            operation.setOrigin(new CommandOrigin(store, lastNumber.incrementAndGet()));
         }
         return isMarked;
     }
@@ -158,7 +158,7 @@ public final class ForwardedWriteTracker {
      */
     public static boolean isAnsweredLocally(QueuedClientCommand write) {
         Command command = write.command();
-        return write.origin != null
+        return write.origin() != null
                 && command != null
                 && (InternalLogCommands.isPublish(command)
                         || InternalLogCommands.isUserChange(command)
@@ -168,7 +168,7 @@ public final class ForwardedWriteTracker {
 
     /** Stops tracking a command that was answered or returned. */
     public void untrack(QueuedClientCommand operation) {
-        CommandOrigin origin = operation.origin;
+        CommandOrigin origin = operation.origin();
         if (origin != null && origin.store() == store) {
             sent.remove(origin.number());
         }
@@ -192,14 +192,14 @@ public final class ForwardedWriteTracker {
         Map<ReplyQueue, List<QueuedClientCommand>> connections = new LinkedHashMap<>();
         for (QueuedClientCommand operation : operations) {
             connections
-                    .computeIfAbsent(operation.replies, none -> new ArrayList<>())
+                    .computeIfAbsent(operation.replies(), none -> new ArrayList<>())
                     .add(operation);
         }
         connections.forEach((replies, group) -> {
             replies.dispatch.addUnresolvedGroups(1);
             QueuedClientCommand first =
                     group.stream().filter(each -> each.isWrite()).findFirst().orElseThrow();
-            long since = first.isBlockedAtLeader() ? environment.nanoTime() : first.startedAt;
+            long since = first.isBlockedAtLeader() ? environment.nanoTime() : first.startedAt();
             unanswered.add(new UnansweredBatch(replies, group, term, since + timeoutNanos));
         });
     }
@@ -260,7 +260,7 @@ public final class ForwardedWriteTracker {
      * and the rejection was lost.
      */
     private static boolean isOvertaken(QueuedClientCommand operation) {
-        for (QueuedClientCommand later = operation.next; later != null; later = later.next) {
+        for (QueuedClientCommand later = operation.next(); later != null; later = later.next()) {
             if (later.isForwarded() && later.isDecided()) {
                 return true;
             }

@@ -1,5 +1,6 @@
 package dev.huck.runtime.group;
 
+import dev.huck.runtime.connection.CommandLookup;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Machine;
@@ -115,11 +116,11 @@ final class ConnectionRouter implements GroupRouter {
     // ---- commands
 
     @Override
-    public void submit(Command command, ReadOptions options, ConnectionSettings settings) {
+    public void submit(Command command, CommandLookup lookup, ReadOptions options, ConnectionSettings settings) {
         output.lock.run(() -> {
             RoutedCommand request = reserve(command, null, options, settings);
             if (request == null) {
-                String group = context.home().groupSelectedBy(command);
+                String group = lookup.selectedGroup();
                 if (group != null) {
                     gate.run(() -> onSelectionRefused(group));
                 }
@@ -132,9 +133,9 @@ final class ConnectionRouter implements GroupRouter {
             }
             boolean mayBeSubscribed = listens; // A later RESET may clear the field while this command is delayed.
             if (gate.isClosed()) {
-                gate.run(() -> route(request, command, isQueued, mayBeSubscribed));
+                gate.run(() -> route(request, command, lookup, isQueued, mayBeSubscribed));
             } else {
-                route(request, command, isQueued, mayBeSubscribed);
+                route(request, command, lookup, isQueued, mayBeSubscribed);
             }
         });
     }
@@ -159,17 +160,17 @@ final class ConnectionRouter implements GroupRouter {
         return null;
     }
 
-    private void route(RoutedCommand request, Command command, boolean isQueued, boolean mayBeSubscribed) {
-        String group = isQueued ? null : context.home().groupSelectedBy(command);
+    private void route(RoutedCommand request, Command command, CommandLookup lookup, boolean isQueued, boolean mayBeSubscribed) {
+        String group = isQueued ? null : lookup.selectedGroup();
         if (group != null) {
             // Commands for a shard must not be overtaken through the route that the selection opens.
             shardRoutes.afterEarlierCommands(() -> select(request, group));
         } else if (isSelectionRefused
-                && RefusedSelection.concernsGroup(command, context.home().context())) {
+                && RefusedSelection.concernsGroup(command, lookup)) {
             request.fail(RefusedSelection.GROUP_ERROR);
         } else if (isSharded()) {
-            shards.route(request, command);
-        } else if (!isQueued && isForDefaultGroup(command, mayBeSubscribed)) {
+            shards.route(request, command, lookup);
+        } else if (!isQueued && (lookup.translation() != null || isForDefaultGroup(command, mayBeSubscribed))) {
             homeRoute.add(request);
         } else {
             int shard = context.locator().directory().shards().shardOf(selected.name());
@@ -194,9 +195,7 @@ final class ConnectionRouter implements GroupRouter {
 
     private boolean isForDefaultGroup(Command command, boolean mayBeSubscribed) {
         // A subscriber's PING has another reply, which only the subscriber's group knows.
-        return (NodeCommands.includes(command, selected.prototype())
-                        && !(mayBeSubscribed && command.name().equals("ping")))
-                || context.home().context().commands().groupCommand(command.name()) != null;
+        return NodeCommands.includes(command, selected.prototype()) && !(mayBeSubscribed && command.name().equals("ping"));
     }
 
     /** Lets the default group check the permission and the name. Later commands wait for the outcome. */

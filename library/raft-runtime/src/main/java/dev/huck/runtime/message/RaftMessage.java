@@ -12,47 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface RaftMessage extends PeerMessage {
 
-    /** A visitor with one method for each record type, so that the compiler detects a handler that misses a type. */
-    interface Handler {
-        void on(PreVote request);
-
-        void on(PreVoteReply reply);
-
-        void on(RequestVote request);
-
-        void on(VoteReply reply);
-
-        void on(Append append);
-
-        void on(AppendReply reply);
-
-        void on(ServeChunk request);
-
-        void on(ChunkUnavailable answer);
-
-        void on(InstallSnapshot piece);
-
-        void on(SnapshotReply reply);
-
-        void on(TimeoutNow order);
-
-        void on(RecoveryTarget answer);
-
-        void on(RecoveryQuery question);
-
-        void on(RecoveryQueryReply answer);
-
-        void on(FetchEntries request);
-
-        void on(FetchEntriesReply answer);
-
-        void on(ReadIndexRequest request);
-
-        void on(ReadIndexReply reply);
-    }
-
     /** Calls the handler's method for this record type. */
-    void handle(Handler handler);
+    void handle(RaftMessageHandler handler);
 
     @Override
     default void handle(PeerMessage.Handler handler) {
@@ -88,7 +49,7 @@ public sealed interface RaftMessage extends PeerMessage {
         }
 
         @Override
-        public void handle(Handler handler) {
+        public void handle(RaftMessageHandler handler) {
             handler.on(this);
         }
     }
@@ -108,7 +69,7 @@ public sealed interface RaftMessage extends PeerMessage {
         }
 
         @Override
-        public void handle(Handler handler) {
+        public void handle(RaftMessageHandler handler) {
             handler.on(this);
         }
     }
@@ -121,7 +82,7 @@ public sealed interface RaftMessage extends PeerMessage {
      */
     record RequestVote(long from, long to, long term, LogPosition last, boolean transfer) implements RaftMessage {
         @Override
-        public void handle(Handler handler) {
+        public void handle(RaftMessageHandler handler) {
             handler.on(this);
         }
     }
@@ -133,7 +94,7 @@ public sealed interface RaftMessage extends PeerMessage {
      */
     record VoteReply(long from, long to, long term, boolean granted) implements RaftMessage {
         @Override
-        public void handle(Handler handler) {
+        public void handle(RaftMessageHandler handler) {
             handler.on(this);
         }
     }
@@ -184,7 +145,7 @@ public sealed interface RaftMessage extends PeerMessage {
         }
 
         @Override
-        public void handle(Handler handler) {
+        public void handle(RaftMessageHandler handler) {
             handler.on(this);
         }
     }
@@ -253,7 +214,7 @@ public sealed interface RaftMessage extends PeerMessage {
         }
 
         @Override
-        public void handle(Handler handler) {
+        public void handle(RaftMessageHandler handler) {
             handler.on(this);
         }
     }
@@ -281,7 +242,7 @@ public sealed interface RaftMessage extends PeerMessage {
             long base)
             implements RaftMessage {
         @Override
-        public void handle(Handler handler) {
+        public void handle(RaftMessageHandler handler) {
             handler.on(this);
         }
     }
@@ -297,7 +258,7 @@ public sealed interface RaftMessage extends PeerMessage {
     record ChunkUnavailable(long from, long to, long term, long peer, long stream, boolean reading)
             implements RaftMessage {
         @Override
-        public void handle(Handler handler) {
+        public void handle(RaftMessageHandler handler) {
             handler.on(this);
         }
     }
@@ -343,7 +304,7 @@ public sealed interface RaftMessage extends PeerMessage {
         }
 
         @Override
-        public void handle(Handler handler) {
+        public void handle(RaftMessageHandler handler) {
             handler.on(this);
         }
     }
@@ -372,7 +333,7 @@ public sealed interface RaftMessage extends PeerMessage {
             long nonce)
             implements RaftMessage {
         @Override
-        public void handle(Handler handler) {
+        public void handle(RaftMessageHandler handler) {
             handler.on(this);
         }
     }
@@ -383,7 +344,7 @@ public sealed interface RaftMessage extends PeerMessage {
      */
     record TimeoutNow(long from, long to, long term) implements RaftMessage {
         @Override
-        public void handle(Handler handler) {
+        public void handle(RaftMessageHandler handler) {
             handler.on(this);
         }
     }
@@ -397,7 +358,7 @@ public sealed interface RaftMessage extends PeerMessage {
      */
     record RecoveryTarget(long from, long to, long term, long nonce, long index) implements RaftMessage {
         @Override
-        public void handle(Handler handler) {
+        public void handle(RaftMessageHandler handler) {
             handler.on(this);
         }
     }
@@ -415,7 +376,7 @@ public sealed interface RaftMessage extends PeerMessage {
         }
 
         @Override
-        public void handle(Handler handler) {
+        public void handle(RaftMessageHandler handler) {
             handler.on(this);
         }
     }
@@ -448,7 +409,7 @@ public sealed interface RaftMessage extends PeerMessage {
         }
 
         @Override
-        public void handle(Handler handler) {
+        public void handle(RaftMessageHandler handler) {
             handler.on(this);
         }
     }
@@ -466,7 +427,7 @@ public sealed interface RaftMessage extends PeerMessage {
         }
 
         @Override
-        public void handle(Handler handler) {
+        public void handle(RaftMessageHandler handler) {
             handler.on(this);
         }
     }
@@ -489,7 +450,7 @@ public sealed interface RaftMessage extends PeerMessage {
         }
 
         @Override
-        public void handle(Handler handler) {
+        public void handle(RaftMessageHandler handler) {
             handler.on(this);
         }
     }
@@ -502,7 +463,7 @@ public sealed interface RaftMessage extends PeerMessage {
      */
     record ReadIndexRequest(long from, long to, long term, long token) implements RaftMessage {
         @Override
-        public void handle(Handler handler) {
+        public void handle(RaftMessageHandler handler) {
             handler.on(this);
         }
     }
@@ -516,7 +477,7 @@ public sealed interface RaftMessage extends PeerMessage {
      */
     record ReadIndexReply(long from, long to, long term, long token, long index) implements RaftMessage {
         @Override
-        public void handle(Handler handler) {
+        public void handle(RaftMessageHandler handler) {
             handler.on(this);
         }
     }

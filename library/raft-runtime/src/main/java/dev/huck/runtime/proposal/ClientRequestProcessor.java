@@ -1,7 +1,6 @@
 package dev.huck.runtime.proposal;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Redirect;
 import dev.huck.runtime.blocking.BlockedCommandOrderKeeper;
@@ -29,7 +28,6 @@ import dev.huck.runtime.request.ReplicationErrors;
 import dev.huck.runtime.request.RequestOutcomes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * the leader, and on to the state machine thread with their outcome. Runs only on the event-loop thread, unless stated
  * otherwise.
  */
-public final class ClientRequestProcessor implements ForwardingClient.Listener {
+public final class ClientRequestProcessor {
     private static final int MAX_COMMANDS_PER_ENTRY = 1024;
     private static final long MAX_BYTES_PER_ENTRY = 1 << 20;
     /** Smaller entries are not compressed, because a sync and a round trip dominate their cost anyway. */
@@ -49,10 +47,6 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
 
     private static final long CLOCK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long TIMEOUT_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-
-    private static final String UNCONFIRMED = "CLUSTERDOWN leadership could not be confirmed in time; nothing was read";
-    private static final String STOPPING_READ = "CLUSTERDOWN the node is stopping; nothing was read";
-    private static final String STOPPING = "CLUSTERDOWN the node is stopping; nothing was done";
 
     private final NodeEnvironment environment;
     private final Options options;
@@ -65,10 +59,11 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
     private final EngineTraits traits;
     private final ConsensusLimits limits;
     private final RequestQueue queue;
-    private final RequestOutcomes server;
     private final ForwardingClient forwarder;
     private final ForwardingServer forwardingServer;
-    private final LinkMessages links = new LinkMessages();
+    private final LinkMessages links;
+    private final UnacceptedRequests unaccepted;
+    private final ReadIndexRequester reads;
     private final ApplyLagTracker lag = new ApplyLagTracker();
     private final GroupCommit groupCommit;
     private final LargeEntryEncoder largeEntries;
@@ -82,7 +77,6 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
     private boolean recheckScheduled;
 
     private long recheckAt;
-    private List<ClientRequest> reads = new ArrayList<>();
     private final BatchExecutor eventLoop;
     private boolean sweeping;
     /** The engine's latest state; null until the event loop runs. */
@@ -90,20 +84,12 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
 
     /** When the current batch of the event loop began. */
     private long batchTime;
-
-    private boolean isRefreshing;
-    private long refreshDeadline;
     private boolean stopped;
 
     /** @param local the requests of this node's own clients, by their ordinal in the entry */
     @SuppressWarnings("ArrayRecordComponent") // contexts are never compared
     private record Writes(List<ClientRequest> requests, @Nullable ClientRequest[] local, long since)
             implements RequestContext {}
-
-    private record Reads(List<ClientRequest> requests) implements RequestContext {}
-
-    /** A request for the commit index, on behalf of reads with bounded staleness. */
-    private record Refresh(long askedAt) implements RequestContext {}
 
     @SuppressWarnings("this-escape") // no component calls back before the event loop runs
     public ClientRequestProcessor(
@@ -119,13 +105,14 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
         this.replicator = replicator;
         this.traits = traits;
         this.queue = queue;
-        this.server = server;
+        this.unaccepted = new UnacceptedRequests(options, replicator, traits, server, this::state);
+        this.reads = new ReadIndexRequester(host, replicator, traits, server, unaccepted, this::state);
         this.eventLoop = traits.eventLoop();
         Consumer<ForwardingMessage> send = message -> replicator.send(message.to(), null, message);
-        this.forwarder = new ForwardingClient(environment, options, traits, this::state, send, this);
+        this.forwarder = new ForwardingClient(environment, options, traits, this::state, send, unaccepted);
         this.forwardingServer = new ForwardingServer(
                 environment, traits, this::state, server, send, appended -> queue.add(self -> add(appended)));
-        this.refreshDeadline = environment.nanoTime();
+        this.links = new LinkMessages(forwarder, forwardingServer);
         this.groupCommit = new GroupCommit(this::state);
         this.largeEntries = new LargeEntryEncoder(
                 () -> environment.newThread("entries"), task -> queue.post(self -> task.run()), this::submitQueued);
@@ -195,7 +182,7 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
 
     private void addWrite(ClientRequest write) {
         writes.add(write);
-        writesBytes += command(write).encodedLength();
+        writesBytes += EntryContents.command(write).encodedLength();
     }
 
     /** Records the ranks of the blocked commands that the first entry of a term has cancelled. */
@@ -235,7 +222,7 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
         boolean isLeader = traits.hasPeerMessages() && state().isLeader();
         if (traits.hasPeerMessages() && !isLeader && !writes.isEmpty()) {
             // These writes are returned first, so that the later commands of their connections are not forwarded.
-            refuse(returnOutOfOrder(failWrongTerm(takeWrites())));
+            unaccepted.refuse(acceptable(takeWrites()));
         }
         if (!forwarder.isEmpty()) {
             forwarder.flush();
@@ -244,19 +231,20 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
         boolean mayPropose = state().acceptsProposals() && (!isLeader || (forwarder.isEmpty() && !awaitsClock(now)));
         boolean isDue = !writes.isEmpty() && !(mayPropose && waitsForMore(writes.size(), now));
         if (isDue) {
-            writes = forwardingServer.divertWritesOfRemovedMembers(returnOutOfOrder(failWrongTerm(writes)));
+            writes = forwardingServer.divertWritesOfRemovedMembers(acceptable(writes));
         }
-        reads = returnOutOfOrder(failWrongTerm(reads));
+        reads.removeUnacceptable();
         if (isDue && mayPropose) {
             proposeWrites(now);
         }
-        if (!reads.isEmpty()) {
-            submitReads(now);
-            reads = new ArrayList<>();
-        }
+        reads.submit(now);
         if (!isIdle()) {
             scheduleTimeoutCheck();
         }
+    }
+
+    private List<ClientRequest> acceptable(List<ClientRequest> requests) {
+        return unaccepted.returnOutOfOrder(unaccepted.failWrongTerm(requests));
     }
 
     private List<ClientRequest> takeWrites() {
@@ -284,34 +272,18 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
         return Math.min(MAX_COMMANDS_PER_ENTRY, groupCommit.fullEntryCommands());
     }
 
-    private static List<Command> commands(List<ClientRequest> requests) {
-        List<Command> commands = new ArrayList<>(requests.size());
-        for (int i = 0; i < requests.size(); i++) {
-            commands.add(command(requests.get(i)));
-        }
-        return commands;
-    }
-
-    private static long encodedLength(List<Command> commands) {
-        long bytes = 0;
-        for (int i = 0; i < commands.size(); i++) {
-            bytes += commands.get(i).encodedLength();
-        }
-        return bytes;
-    }
-
     private void proposeWrites(long now) {
         int from = 0;
         while (from < writes.size() && state().acceptsProposals() && !waitsForMore(writes.size() - from, now)) {
             List<ClientRequest> next = nextEntry(from);
-            List<Command> commands = commands(next);
-            long bytes = encodedLength(commands);
+            List<Command> commands = EntryContents.commands(next);
+            long bytes = EntryContents.encodedLength(commands);
             boolean compress = bytes >= MIN_COMPRESSED_BYTES
                     && bytes <= MAX_COMPRESSED_BYTES
                     && compresses()
                     && !SyncedEntries.beginWith(commands.get(0));
             boolean encodeOffLoop = compress || isLarge(next.get(0));
-            List<@Nullable CommandOrigin> origins = origins(next);
+            List<@Nullable CommandOrigin> origins = EntryContents.origins(next);
             byte[] encoded = encodeOffLoop
                     ? largeEntries.take(next, commands, origins, compress)
                     : LogEntryCodec.commands(0, 0, commands, origins);
@@ -369,10 +341,10 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
     private int endOfEntry(int from) {
         int limit = Math.min(writes.size(), from + MAX_COMMANDS_PER_ENTRY);
         int largeBytes = limits.appendBytes();
-        boolean isSynced = SyncedEntries.beginWith(command(writes.get(from)));
+        boolean isSynced = SyncedEntries.beginWith(EntryContents.command(writes.get(from)));
         int to = from;
         for (long bytes = 0; to < limit && bytes < MAX_BYTES_PER_ENTRY; to++) {
-            Command command = command(writes.get(to));
+            Command command = EntryContents.command(writes.get(to));
             int length = command.encodedLength();
             if (length > largeBytes || (!isSynced && SyncedEntries.beginWith(command))) {
                 break;
@@ -386,32 +358,9 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
         return options.compression() && traits.hasPeerMessages();
     }
 
-    /** Returns the origins of the writes; empty if no write has an origin. */
-    private List<@Nullable CommandOrigin> origins(List<ClientRequest> next) {
-        if (!hasOrigins(next)) {
-            return List.of();
-        }
-        List<@Nullable CommandOrigin> origins = new ArrayList<>(next.size());
-        next.forEach(write -> origins.add(write.origin()));
-        return origins;
-    }
-
-    private static boolean hasOrigins(List<ClientRequest> requests) {
-        for (int i = 0; i < requests.size(); i++) {
-            if (requests.get(i).origin() != null) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /** Whether a command exceeds the usual size of an append message. Such a command gets an entry of its own. */
     private boolean isLarge(ClientRequest write) {
-        return command(write).encodedLength() > limits.appendBytes();
-    }
-
-    private static Command command(ClientRequest write) {
-        return Objects.requireNonNull(write.command());
+        return EntryContents.command(write).encodedLength() > limits.appendBytes();
     }
 
     private boolean waitsForMore(int queued, long now) {
@@ -433,67 +382,6 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
         return left > 0;
     }
 
-    /** Fails the requests that are restricted to another term, and returns the remaining requests. */
-    private List<ClientRequest> failWrongTerm(List<ClientRequest> requests) {
-        List<ClientRequest> late = new ArrayList<>();
-        long leaderTerm = state().leaderTerm();
-        for (int i = 0; i < requests.size(); i++) {
-            long term = requests.get(i).term();
-            if (term != 0 && term != leaderTerm) {
-                late.add(requests.get(i));
-            }
-        }
-        if (late.isEmpty()) {
-            return requests;
-        }
-        fail(late, ReplicationErrors.LEADER_CHANGED);
-        List<ClientRequest> rest = new ArrayList<>(requests);
-        rest.removeIf(request -> request.term() != 0 && request.term() != leaderTerm);
-        return rest;
-    }
-
-    /**
-     * Hands back for a retry the requests that would overtake earlier, already handed-back commands of their
-     * connection, and returns the remaining requests.
-     */
-    @Override
-    public List<ClientRequest> returnOutOfOrder(List<ClientRequest> requests) {
-        if (areInOrder(requests)) {
-            return requests;
-        }
-        List<ClientRequest> rest = new ArrayList<>();
-        List<ClientRequest> early = new ArrayList<>();
-        for (ClientRequest request : requests) {
-            if (request.isInOrder()) {
-                rest.add(request);
-            } else {
-                request.willReturn();
-                early.add(request);
-            }
-        }
-        server.returnRequests(early);
-        return rest;
-    }
-
-    private static boolean areInOrder(List<ClientRequest> requests) {
-        for (int i = 0; i < requests.size(); i++) {
-            if (!requests.get(i).isInOrder()) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    @Override
-    public void resolveFromLog(List<ClientRequest> requests, long term) {
-        server.resolveFromLog(requests, term);
-    }
-
-    @Override
-    public void relayReply(ClientRequest request, long index, byte[] reply) {
-        server.relayReply(request, index, reply);
-    }
-
     void abandoned(ClientRequest request) {
         forwarder.abandoned(request);
     }
@@ -507,99 +395,17 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
         });
     }
 
-    private final class LinkMessages implements ForwardingMessage.Handler {
-        @Override
-        public void on(ForwardingMessage.OpenLink request) {
-            forwardingServer.open(request);
-        }
-
-        @Override
-        public void on(ForwardingMessage.LinkOpened reply) {
-            forwarder.opened(reply);
-        }
-
-        @Override
-        public void on(ForwardingMessage.CommandBatch commands) {
-            forwardingServer.onCommands(commands);
-        }
-
-        @Override
-        public void on(ForwardingMessage.ReplyBatch answers) {
-            forwarder.answered(answers);
-        }
-
-        @Override
-        public void on(ForwardingMessage.LinkClosed notice) {
-            forwarder.closed(notice);
-        }
-
-        @Override
-        public void on(ForwardingMessage.ClientDisconnected notice) {
-            forwardingServer.onClientLeft(notice);
-        }
-
-        @Override
-        public void on(ForwardingMessage.OutstandingCommands notice) {
-            forwardingServer.onExpected(notice);
-        }
-    }
-
     public void onUnreachable(String address) {
         forwardingServer.unreachable(address);
     }
 
-    private void submitReads(long now) {
-        List<ClientRequest> leased = new ArrayList<>();
-        List<ClientRequest> confirmed = new ArrayList<>();
-        ReplicationState state = state();
-        boolean lease = traits.hasPeerMessages() && state.isLeader() && now - state.leaseUntil() < 0;
-        for (ClientRequest read : reads) {
-            (lease && read.consistency() == Consistency.MEDIUM ? leased : confirmed).add(read);
-        }
-        if (!leased.isEmpty()) {
-            server.readReady(leased, state.commitIndex(), state.term());
-        }
-        if (!confirmed.isEmpty()) {
-            boolean anywhere = options.followerReads() || options.forward();
-            replicator.readIndex(
-                    new Reads(confirmed),
-                    anywhere,
-                    now + options.requestTimeout().toNanos());
-        }
-    }
-
     public void onReadIndex(RequestContext context, long index) {
-        if (context instanceof Refresh refresh) {
-            isRefreshing = false;
-            server.onCommitIndexConfirmed(index, refresh.askedAt);
-        } else {
-            server.readReady(((Reads) context).requests, index, 0);
-        }
+        reads.onReadIndex(context, index);
     }
 
-    /**
-     * Requests the current commit index for a read with bounded staleness. Only one request is pending at a time, and a
-     * rejected request is retried for one election timeout.
-     */
+    /** Requests the current commit index for a read with bounded staleness. */
     void refresh() {
-        refreshDeadline = environment.nanoTime() + state().settings().electionMinNanos();
-        requestCommitIndex();
-    }
-
-    private void requestCommitIndex() {
-        if (!isRefreshing && !stopped) {
-            isRefreshing = true;
-            long now = environment.nanoTime();
-            replicator.readIndex(
-                    new Refresh(now), true, now + options.requestTimeout().toNanos());
-        }
-    }
-
-    private void onRefreshFailed() {
-        isRefreshing = false;
-        if (environment.nanoTime() - refreshDeadline < 0 && !stopped) {
-            eventLoop.schedule(state().settings().heartbeatNanos(), this::requestCommitIndex);
-        }
+        reads.refresh();
     }
 
     public void onFailed(RequestContext context, RequestContext.Failure failure) {
@@ -609,20 +415,9 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
             later.forEach(this::addWrite);
             writesSince = proposed.since;
         } else if (context instanceof Writes proposed) {
-            fail(proposed.requests, failure, ReplicationErrors.UNKNOWN);
-        } else if (context instanceof Reads unconfirmed) {
-            fail(unconfirmed.requests, failure, stopped ? STOPPING_READ : UNCONFIRMED);
+            unaccepted.fail(proposed.requests, failure, ReplicationErrors.UNKNOWN);
         } else {
-            onRefreshFailed();
-        }
-    }
-
-    private void fail(List<ClientRequest> requests, RequestContext.Failure failure, String errorIfLost) {
-        switch (failure) {
-            case NOT_LEADER, TERM_ENDED -> refuse(requests, replicator.state());
-            case TRANSFERRING -> fail(requests, "BUSY leadership is being handed over; try again");
-            case BUSY -> fail(requests, "BUSY too many commands are in progress; try again later");
-            case LOST -> fail(requests, errorIfLost);
+            reads.onFailed(context, failure);
         }
     }
 
@@ -643,15 +438,16 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
 
     public void stop() {
         stopped = true;
+        unaccepted.stop();
+        reads.stop();
         queue.stop();
         // Requests that are still in the queue get the same error as those that were taken from it.
         queue.drainTo(this);
-        forwarder.stop(STOPPING);
+        forwarder.stop(UnacceptedRequests.STOPPING);
         largeEntries.stop();
         endReordering();
-        fail(takeWrites(), STOPPING);
-        fail(reads, STOPPING_READ);
-        reads = new ArrayList<>();
+        unaccepted.fail(takeWrites(), UnacceptedRequests.STOPPING);
+        reads.failQueued();
         forwardingServer.stop();
     }
 
@@ -664,52 +460,9 @@ public final class ClientRequestProcessor implements ForwardingClient.Listener {
                 forwarder.expire(now);
                 if (!state().acceptsProposals()
                         && now - writesSince > options.requestTimeout().toNanos()) {
-                    fail(takeWrites(), "CLUSTERDOWN no leader was found in time; nothing was done");
+                    unaccepted.fail(takeWrites(), "CLUSTERDOWN no leader was found in time; nothing was done");
                 }
             });
-        }
-    }
-
-    @Override
-    public void fail(List<ClientRequest> requests, String error) {
-        List<ClientRequest> local = new ArrayList<>(requests.size());
-        for (ClientRequest request : requests) {
-            if (request instanceof AppendedWrite appended) {
-                appended.fail(error);
-            } else {
-                local.add(request);
-            }
-        }
-        if (!local.isEmpty()) {
-            server.fail(local, error);
-        }
-    }
-
-    @Override
-    public void refuse(List<ClientRequest> requests) {
-        refuse(requests, state());
-    }
-
-    /** Hands commands that no leader has accepted back for a retry if another attempt can succeed; otherwise fails them. */
-    private void refuse(List<ClientRequest> requests, ReplicationState state) {
-        boolean retries = !stopped
-                && !state.configuration().lacks(traits.self())
-                && (options.forward() || state.leader() == 0 || state.leader() == traits.self());
-        List<ClientRequest> returning = new ArrayList<>();
-        for (ClientRequest request : requests) {
-            if (retries && request.mayReturn()) {
-                request.willReturn();
-                returning.add(request);
-            } else if (stopped) {
-                fail(List.of(request), STOPPING);
-            } else {
-                fail(
-                        List.of(request),
-                        request.term() == 0 ? replicator.notLeaderError() : ReplicationErrors.LEADER_CHANGED);
-            }
-        }
-        if (!returning.isEmpty()) {
-            server.returnRequests(returning);
         }
     }
 }

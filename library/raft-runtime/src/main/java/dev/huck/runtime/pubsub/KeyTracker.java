@@ -111,11 +111,11 @@ public final class KeyTracker implements KeyListener {
 
     /** Attributes the following reads and changes to an operation's client, until {@link #endCommand}. */
     public void beginCommand(QueuedClientCommand operation) {
-        if (operation.tracking != Tracking.OFF) {
-            TrackingClient client = clients.get(operation.replies);
+        if (operation.tracking() != Tracking.OFF) {
+            TrackingClient client = clients.get(operation.replies());
             caller = client;
             tracksReads = client != null
-                    && operation.tracking == Tracking.CACHEABLE
+                    && operation.tracking() == Tracking.CACHEABLE
                     && client.options.prefixes().isEmpty();
         }
     }
@@ -124,7 +124,7 @@ public final class KeyTracker implements KeyListener {
     public void endCommand(QueuedClientCommand operation) {
         if (caller != null) {
             // A blocking command is never cached, and might never be answered.
-            if (operation.recorded != null && operation.tracking == Tracking.CACHEABLE && !operation.holdsBackLater) {
+            if (operation.recorded() != null && operation.tracking() == Tracking.CACHEABLE && !operation.holdsBackLater()) {
                 caller.lastBuffered = operation;
             }
             caller = null;
@@ -165,7 +165,7 @@ public final class KeyTracker implements KeyListener {
      * whole cache is invalidated after the reply.
      */
     public void onUntrackedReply(QueuedClientCommand operation) {
-        TrackingClient client = operation.tracking == Tracking.CACHEABLE ? clients.get(operation.replies) : null;
+        TrackingClient client = operation.tracking() == Tracking.CACHEABLE ? clients.get(operation.replies()) : null;
         if (client != null) {
             client.invalidateAfterReply(operation, null);
         }

@@ -85,9 +85,9 @@ final class TrackingClient {
     /** Invalidates keys, or all keys for null, directly after an operation's reply. */
     void invalidateAfterReply(QueuedClientCommand operation, @Nullable Set<String> keys) {
         InvalidationAfterReply message =
-                operation.afterReply instanceof InvalidationAfterReply earlier ? earlier : new InvalidationAfterReply();
+                operation.afterReply() instanceof InvalidationAfterReply earlier ? earlier : new InvalidationAfterReply();
         message.add(keys);
-        operation.afterReply = message;
+        operation.setAfterReply(message);
     }
 
     private void send(@Nullable Set<String> keys) {

@@ -21,14 +21,14 @@ public final class ClientCommandQueue {
         if (last == null) {
             first = from;
         } else {
-            last.next = from;
+            last.setNext(from);
         }
     }
 
     /** Returns the oldest operation; null if the queue is empty. State machine thread only. */
     public @Nullable QueuedClientCommand head() {
         QueuedClientCommand before = lastRemoved;
-        return before == null ? first : before.next;
+        return before == null ? first : before.next();
     }
 
     /** Removes the oldest operation, which must exist. State machine thread only. */

@@ -76,32 +76,32 @@ public final class CommandLatencyRecorder {
         if (slowLog.isSlow(nanos)) {
             Command command = operation.command();
             if (command != null
-                    && operation.replies.term == 0
+                    && operation.replies().term == 0
                     && !PartTag.unwrap(command).name().equals(SessionTag.ENGINE)) {
                 slowLog.add(
                         PartTag.unwrap(command),
                         nanos,
                         environment.wallNanos(),
-                        operation.replies.toString(),
-                        operation.replies.clientName());
+                        operation.replies().toString(),
+                        operation.replies().clientName());
             }
         }
     }
 
     /** Records that an operation was answered. The metrics leave out built-in commands. */
     public void answered(@Nullable QueuedClientCommand operation) {
-        if (operation == null || operation.replies.term != 0) {
+        if (operation == null || operation.replies().term != 0) {
             return; // A forwarded command is counted by the follower that received it.
         }
         Command command = operation.command();
-        CommandCallCounter counter = operation.callCounter;
+        CommandCallCounter counter = operation.callCounter();
         if (command == null && counter == null) {
             return;
         }
         add(
                 command == null ? null : histogram(command),
-                counter != null && counter.count(operation.replies.lastError()) ? counter : null,
-                operation.arrivedAt);
+                counter != null && counter.count(operation.replies().lastError()) ? counter : null,
+                operation.arrivedAt());
     }
 
     private void add(@Nullable LatencyHistogram histogram, @Nullable CommandCallCounter counter, long arrivedAt) {

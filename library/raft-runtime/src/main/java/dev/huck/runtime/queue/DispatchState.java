@@ -81,7 +81,7 @@ public final class DispatchState {
      * thread until it is answered.
      */
     public void holdBack(QueuedClientCommand sent) {
-        if (sent.holdsBackLater && sent.state() != QueuedClientCommand.OperationState.GONE) {
+        if (sent.holdsBackLater() && sent.state() != QueuedClientCommand.OperationState.GONE) {
             if (holder == null) {
                 undispatchedCount.incrementAndGet();
             }

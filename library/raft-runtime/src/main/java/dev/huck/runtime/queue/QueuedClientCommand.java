@@ -59,35 +59,35 @@ public abstract sealed class QueuedClientCommand implements ClientRequest
         SENT_AGAIN
     }
 
-    public final ReplyQueue replies;
+    private final ReplyQueue replies;
     /** The next operation in the connection's queue. */
-    public volatile @Nullable QueuedClientCommand next;
+    private volatile @Nullable QueuedClientCommand next;
     /** The operation's memory in bytes. */
-    public long cost = OVERHEAD;
+    private long cost = OVERHEAD;
     /** Whether the client's router has reserved the {@link #cost}, so that this operation's queue does not count it. */
-    public boolean isReserved;
+    private boolean isReserved;
     /** The number of earlier reads on the same connection. */
-    public long readsBefore;
+    private long readsBefore;
     /** The number of the connection's operations that had been returned and requeued when this one was submitted. */
-    public int requeuedBefore;
+    private int requeuedBefore;
     /** The time at which the operation's batch arrived, in nanoseconds. */
-    public long arrivedAt;
+    private long arrivedAt;
     /** The start of the timeouts, in nanoseconds: when a read arrived, or when a write was ready to be dispatched. */
-    public long startedAt;
+    private long startedAt;
     /** Counts the client's command when the operation is answered; null if the operation does not count. */
-    public @Nullable CommandCallCounter callCounter;
+    private @Nullable CommandCallCounter callCounter;
 
-    public Tracking tracking = Tracking.OFF;
+    private Tracking tracking = Tracking.OFF;
     /** Whether later commands of the connection wait for this one's reply, because it may block or is being prepared. */
-    public boolean holdsBackLater;
+    private boolean holdsBackLater;
     /** The tag by which the client's node recognizes a forwarded or blocking write in the log. */
-    public @Nullable CommandOrigin origin;
+    private @Nullable CommandOrigin origin;
     /** The read index of a read, or the index that a relayed reply reflects. */
-    public long index;
+    private long index;
     /** The buffered reply of an operation that ran before reaching the head of the queue. */
-    public @Nullable RecordedReply recorded;
+    private @Nullable RecordedReply recorded;
     /** Runs directly after the reply has been written. */
-    public @Nullable Runnable afterReply;
+    private @Nullable Runnable afterReply;
 
     private @Nullable Command command;
     private OperationState state;
@@ -103,6 +103,106 @@ public abstract sealed class QueuedClientCommand implements ClientRequest
         this.replies = replies;
         this.command = command;
         this.state = state;
+    }
+
+    public ReplyQueue replies() {
+        return replies;
+    }
+
+    public @Nullable QueuedClientCommand next() {
+        return next;
+    }
+
+    public void setNext(@Nullable QueuedClientCommand value) {
+        next = value;
+    }
+
+    public void setCost(long value) {
+        cost = value;
+    }
+
+    public boolean isReserved() {
+        return isReserved;
+    }
+
+    public void setReserved(boolean value) {
+        isReserved = value;
+    }
+
+    public void setReadsBefore(long value) {
+        readsBefore = value;
+    }
+
+    public void setRequeuedBefore(int value) {
+        requeuedBefore = value;
+    }
+
+    public long arrivedAt() {
+        return arrivedAt;
+    }
+
+    public void setArrivedAt(long value) {
+        arrivedAt = value;
+    }
+
+    public long startedAt() {
+        return startedAt;
+    }
+
+    public void setStartedAt(long value) {
+        startedAt = value;
+    }
+
+    public @Nullable CommandCallCounter callCounter() {
+        return callCounter;
+    }
+
+    public void setCallCounter(@Nullable CommandCallCounter value) {
+        callCounter = value;
+    }
+
+    public Tracking tracking() {
+        return tracking;
+    }
+
+    public void setTracking(Tracking value) {
+        tracking = value;
+    }
+
+    public boolean holdsBackLater() {
+        return holdsBackLater;
+    }
+
+    public void setHoldsBackLater(boolean value) {
+        holdsBackLater = value;
+    }
+
+    public void setOrigin(@Nullable CommandOrigin value) {
+        origin = value;
+    }
+
+    public long index() {
+        return index;
+    }
+
+    public void setIndex(long value) {
+        index = value;
+    }
+
+    public @Nullable RecordedReply recorded() {
+        return recorded;
+    }
+
+    public void setRecorded(@Nullable RecordedReply value) {
+        recorded = value;
+    }
+
+    public @Nullable Runnable afterReply() {
+        return afterReply;
+    }
+
+    public void setAfterReply(@Nullable Runnable value) {
+        afterReply = value;
     }
 
     @Override

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 /** An operation that only needs the earlier operations of its connection to be answered. */
 public final class QueuedLocalCommand extends QueuedClientCommand {
     /** Whether this operation subscribes or unsubscribes. */
-    public boolean changesSubscriptions;
+    private boolean changesSubscriptions;
     /** Runs if the client disconnects while its command is being prepared. */
-    public Runnable onClientLeft = () -> {};
+    private Runnable onClientLeft = () -> {};
 
     private @Nullable Supplier<CompletionStage<Consumer<Reply>>> starter;
     private @Nullable Consumer<ReplySink> answer;
@@ -23,6 +23,22 @@ public final class QueuedLocalCommand extends QueuedClientCommand {
     public QueuedLocalCommand(ReplyQueue replies, @Nullable Consumer<ReplySink> answer) {
         super(replies, null, OperationState.READY);
         this.answer = answer;
+    }
+
+    public boolean changesSubscriptions() {
+        return changesSubscriptions;
+    }
+
+    public void setChangesSubscriptions(boolean value) {
+        changesSubscriptions = value;
+    }
+
+    public Runnable onClientLeft() {
+        return onClientLeft;
+    }
+
+    public void setOnClientLeft(Runnable value) {
+        onClientLeft = value;
     }
 
     /** Creates an operation whose asynchronous work starts once all earlier operations are answered. */

@@ -14,25 +14,25 @@ import org.jspecify.annotations.Nullable;
 /** An operation that needs a sufficiently recent state. */
 public final class QueuedRead extends QueuedClientCommand {
     /** The maximum staleness that the read accepts, in nanoseconds; negative for no limit. */
-    public final long maxStale;
+    private final long maxStale;
     /** The epoch of the state machine instance that routed the read. */
-    public final int epoch;
+    private final int epoch;
     /** Whether the read depends on its caller's identity, which no other node knows. */
-    public boolean dependsOnCaller;
+    private boolean dependsOnCaller;
     /** Whether the client has turned on {@code CLIENT NO-TOUCH}. */
-    public boolean isNoTouch;
+    private boolean isNoTouch;
     /** Whether the state was too old for this read, and the time since which the read counts as waiting. */
-    public boolean isLagging;
+    private boolean isLagging;
 
-    public long laggingSince;
+    private long laggingSince;
     /** Whether a tick has been written to the log for this read. */
-    public boolean hasTicked;
+    private boolean hasTicked;
 
     /** Whether another thread may answer the read, if the state machine says that the read is short. */
-    public boolean mayBeShort;
+    private boolean mayBeShort;
 
     /** Whether the state machine has been told that this read is about to run. */
-    public boolean isPrefetched;
+    private boolean isPrefetched;
 
     private final Consistency consistency;
     private final long minIndex;
@@ -51,6 +51,70 @@ public final class QueuedRead extends QueuedClientCommand {
         this.maxStale = maxStale;
         this.minIndex = minIndex;
         this.epoch = epoch;
+    }
+
+    public long maxStale() {
+        return maxStale;
+    }
+
+    public int epoch() {
+        return epoch;
+    }
+
+    public boolean dependsOnCaller() {
+        return dependsOnCaller;
+    }
+
+    public void setDependsOnCaller(boolean value) {
+        dependsOnCaller = value;
+    }
+
+    public boolean isNoTouch() {
+        return isNoTouch;
+    }
+
+    public void setNoTouch(boolean value) {
+        isNoTouch = value;
+    }
+
+    public boolean isLagging() {
+        return isLagging;
+    }
+
+    public void setLagging(boolean value) {
+        isLagging = value;
+    }
+
+    public long laggingSince() {
+        return laggingSince;
+    }
+
+    public void setLaggingSince(long value) {
+        laggingSince = value;
+    }
+
+    public boolean hasTicked() {
+        return hasTicked;
+    }
+
+    public void setHasTicked(boolean value) {
+        hasTicked = value;
+    }
+
+    public boolean mayBeShort() {
+        return mayBeShort;
+    }
+
+    public void setMayBeShort(boolean value) {
+        mayBeShort = value;
+    }
+
+    public boolean isPrefetched() {
+        return isPrefetched;
+    }
+
+    public void setPrefetched(boolean value) {
+        isPrefetched = value;
     }
 
     @Override
@@ -92,7 +156,7 @@ public final class QueuedRead extends QueuedClientCommand {
     /** Lets the read run once the given index is applied. */
     public void confirm(long readIndex, long term) {
         moveTo(OperationState.READY);
-        index = readIndex;
+        setIndex(readIndex);
         leaseTerm = term;
     }
 
@@ -109,7 +173,7 @@ public final class QueuedRead extends QueuedClientCommand {
         reader = null;
         argument = null;
         if (!isForwarded()) {
-            replies.reads.isolatedReads++; // A forwarded read was counted when it was sent.
+            replies().reads.isolatedReads++; // A forwarded read was counted when it was sent.
         }
     }
 }

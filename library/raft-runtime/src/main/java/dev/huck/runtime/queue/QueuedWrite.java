@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** An operation that needs a committed log entry. */
 public final class QueuedWrite extends QueuedClientCommand {
     /** Who has sent the write, for the audit lines of its nested commands; null for the client of a follower. */
-    public @Nullable Actor actor;
+    private @Nullable Actor actor;
 
     private @Nullable Responder<Object> responder;
     private boolean isOutcomeUnknown;
@@ -16,6 +16,14 @@ public final class QueuedWrite extends QueuedClientCommand {
     public QueuedWrite(ReplyQueue replies, Command command, @Nullable Responder<Object> responder) {
         super(replies, command, OperationState.WAITING);
         this.responder = responder;
+    }
+
+    public @Nullable Actor actor() {
+        return actor;
+    }
+
+    public void setActor(@Nullable Actor value) {
+        actor = value;
     }
 
     /** Returns the function from the routing pass that writes the reply. */
@@ -30,7 +38,7 @@ public final class QueuedWrite extends QueuedClientCommand {
 
     public void markOutcomeUnknown() {
         isOutcomeUnknown = true;
-        replies.reads.unknownWrites++;
+        replies().reads.unknownWrites++;
     }
 
     @Override
@@ -38,7 +46,7 @@ public final class QueuedWrite extends QueuedClientCommand {
         super.markAnswered();
         responder = null;
         if (isOutcomeUnknown) {
-            replies.reads.unknownWrites--;
+            replies().reads.unknownWrites--;
         }
     }
 }

@@ -45,6 +45,6 @@ public final class ReadState {
         if (!hasLastTimedOut || timedOutSince - now >= 0) {
             return now;
         }
-        return timedOutSince - read.startedAt > 0 ? timedOutSince : read.startedAt;
+        return timedOutSince - read.startedAt() > 0 ? timedOutSince : read.startedAt();
     }
 }

@@ -264,10 +264,10 @@ public final class ReplyQueue {
         if (head != null) {
             answered++;
             unsent = true;
-            answeredBytes += head.isReserved ? 0 : head.cost;
-            if (head.recorded != null) {
-                answeredBytes += head.recorded.cost();
-                recordedBytes -= head.recorded.cost();
+            answeredBytes += head.isReserved() ? 0 : head.cost();
+            if (head.recorded() != null) {
+                answeredBytes += head.recorded().cost();
+                recordedBytes -= head.recorded().cost();
             }
             dispatch.release(head);
             queue.pop();
@@ -368,9 +368,9 @@ public final class ReplyQueue {
 
     public static long bytesFrom(@Nullable QueuedClientCommand oldest) {
         long bytes = 0;
-        for (QueuedClientCommand each = oldest; each != null; each = each.next) {
-            RecordedReply recorded = each.recorded;
-            bytes += (each.isReserved ? 0 : Math.max(QueuedClientCommand.OVERHEAD, each.cost))
+        for (QueuedClientCommand each = oldest; each != null; each = each.next()) {
+            RecordedReply recorded = each.recorded();
+            bytes += (each.isReserved() ? 0 : Math.max(QueuedClientCommand.OVERHEAD, each.cost()))
                     + (recorded == null ? 0 : recorded.cost());
         }
         return bytes;

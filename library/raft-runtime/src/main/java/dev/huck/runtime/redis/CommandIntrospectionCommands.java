@@ -127,7 +127,7 @@ public final class CommandIntrospectionCommands {
                 return spec -> pattern.matches(spec.name().getBytes(StandardCharsets.UTF_8));
             } else if (command.is(2, "selects") && wanted.equals("group")) {
                 // Tells a client which of the state machine's commands do not outlast a reconnect.
-                return spec -> client.groupSelectedBy(Command.of(spec.name(), "")) != null;
+                return spec -> client.lookUp(Command.of(spec.name(), "")).selectedGroup() != null;
             }
         }
         throw CommandException.syntax();

@@ -121,27 +121,27 @@ public final class DeterministicHash {
      */
     static long reply(long hash, @Nullable Object value) {
         if (value == null) {
-            return mix(mix(hash, ExactlyOneReplyGuard.SIMPLE), "OK");
+            return mix(mix(hash, ResultHash.SIMPLE), "OK");
         }
         if (value instanceof byte[] bytes) {
-            return mix(mix(hash, ExactlyOneReplyGuard.BULK), bytes, 0, bytes.length);
+            return mix(mix(hash, ResultHash.BULK), bytes, 0, bytes.length);
         }
         if (value instanceof String text) {
             return reply(hash, text.getBytes(StandardCharsets.UTF_8));
         }
         if (value instanceof Double || value instanceof Float) {
             return mix(
-                    mix(hash, ExactlyOneReplyGuard.DECIMAL), Double.doubleToLongBits(((Number) value).doubleValue()));
+                    mix(hash, ResultHash.DECIMAL), Double.doubleToLongBits(((Number) value).doubleValue()));
         }
         if (value instanceof Number number) {
-            return mix(mix(hash, ExactlyOneReplyGuard.INTEGER), number.longValue());
+            return mix(mix(hash, ResultHash.INTEGER), number.longValue());
         }
         if (value instanceof Boolean bool) {
-            return mix(mix(hash, ExactlyOneReplyGuard.BOOL), bool ? 1 : 0);
+            return mix(mix(hash, ResultHash.BOOL), bool ? 1 : 0);
         }
         long mixed = hash;
         if (value instanceof List<?> list) {
-            mixed = mix(mix(hash, ExactlyOneReplyGuard.ARRAY), list.size());
+            mixed = mix(mix(hash, ResultHash.ARRAY), list.size());
             for (Object element : list) {
                 mixed = element instanceof List<?> ? mixed : reply(mixed, element);
             }

@@ -19,18 +19,6 @@ import org.slf4j.LoggerFactory;
 public final class ExactlyOneReplyGuard implements Reply {
     private static final Logger LOG = LoggerFactory.getLogger(ExactlyOneReplyGuard.class);
 
-    // The numbers with which each kind of call is hashed. Never change them: nodes of all builds compare the hashes.
-    static final int SIMPLE = 1;
-    static final int ERROR = 2;
-    static final int INTEGER = 3;
-    static final int BULK = 4;
-    static final int ARRAY = 7;
-    static final int DECIMAL = 10;
-    static final int BOOL = 11;
-    private static final int DECIMAL_TEXT = 13;
-    private static final int PAIRS = 14;
-    private static final int ENTRIES = 16;
-
     /** The error that replaces a reply that does not fit into the heap. */
     public static final String TOO_LONG =
             "NOREPLY done, but the reply does not fit into the heap: ask for less at once, or start all nodes with a larger heap (-Xmx)";
@@ -39,9 +27,6 @@ public final class ExactlyOneReplyGuard implements Reply {
             "NOREPLY done, but this node has no memory for the reply now: ask for less at once, or raise --memory-budget";
 
     private static final int BYTES_PER_ELEMENT = 64;
-
-    private static final long OK_HASH = DeterministicHash.mix(DeterministicHash.mix(0, SIMPLE), "OK");
-    private static final long OK_ALTERNATE_HASH = DeterministicHash.mix(0, 1);
 
     private final Runnable closeConnection;
     private final boolean isConnectionLocal;
@@ -55,21 +40,8 @@ public final class ExactlyOneReplyGuard implements Reply {
 
     /** Whether the command is a read, whose result no other node compares. */
     private boolean isRead;
-    /** Hash of the command's reply, computed even without a receiver; replaced once the result is known. */
-    private long hash;
 
-    private boolean settled;
-    /**
-     * The hash that the result would have if the state machine were written in the other style: command table or free
-     * form.
-     */
-    private long alternate;
-    /** Whether the style of the state machine makes no difference to the hash, or the other style's hash is known. */
-    private boolean alternateSettled;
-
-    private @Nullable Object result;
-    /** Hash of the reply that was written after the result was set, if any. */
-    private long replied;
+    private final ResultHash hash = new ResultHash();
 
     private @Nullable String replyDefect;
     private @Nullable RuntimeException sinkFailure;
@@ -121,12 +93,7 @@ public final class ExactlyOneReplyGuard implements Reply {
         author = null;
         hasContent = false;
         missingElements = 1;
-        hash = 0;
-        settled = false;
-        alternate = 0;
-        alternateSettled = false;
-        result = null;
-        replied = 0;
+        hash.reset();
         replyDefect = null;
         sinkFailure = null;
         isTooLong = false;
@@ -196,33 +163,25 @@ public final class ExactlyOneReplyGuard implements Reply {
 
     /** Sets the command's result, which is hashed instead of the reply. */
     public void setResult(@Nullable Object value) {
-        hash = DeterministicHash.value(0, value);
-        settled = true;
-        result = value;
+        hash.setResult(value);
     }
 
     /** Sets the result of a command whose reply was written through another guard. */
     public void setResult(ExactlyOneReplyGuard apart) {
-        setResult((Object) apart.resultHash());
-        result = new DelegatedResult(DeterministicHash.value(0, apart.alternateHash()));
+        hash.setResult(apart.hash);
     }
-
-    /**
-     * The alternate hash of a result that another guard computed, which the reply written afterwards must not change.
-     */
-    private record DelegatedResult(long alternate) {}
 
     /**
      * Marks that the rest of the reply comes from the engine, so that it has the same hash in both styles of state
      * machine.
      */
     public void hashAlikeInBothStyles() {
-        alternateSettled = true;
+        hash.settleAlternate();
     }
 
     /** Returns the hash of the command's result: the same on every node if the state machine is deterministic. */
     public long resultHash() {
-        return hash;
+        return hash.value();
     }
 
     /**
@@ -232,13 +191,7 @@ public final class ExactlyOneReplyGuard implements Reply {
      * represents the result.
      */
     public long alternateHash() {
-        if (result instanceof DelegatedResult apart) {
-            return apart.alternate;
-        }
-        if (!settled) {
-            return alternateSettled ? hash : alternate;
-        }
-        return alternateSettled ? alternate : replied != 0 ? replied : DeterministicHash.reply(0, result);
+        return hash.alternate();
     }
 
     /** Discards the part of the reply that was already written, and writes an error instead. */
@@ -255,23 +208,16 @@ public final class ExactlyOneReplyGuard implements Reply {
      */
     public void replace(String error, String released) {
         discard();
-        mixIntoHash(ERROR, released);
-        alternate = hash;
-        boolean before = settled;
-        settled = true;
-        error(error);
-        settled = before;
+        hash.error(released);
+        replyBytes += released.length();
+        hash.whileSettled(() -> error(error));
     }
 
     /** Discards the part of the reply that was already written. */
     public void discard() {
         missingElements = 1;
         hasContent = false;
-        replied = 0;
-        if (!settled) {
-            hash = 0;
-            alternate = 0;
-        }
+        hash.discard();
         replyDefect = null;
         isTooLong = false;
         rewind();
@@ -320,7 +266,7 @@ public final class ExactlyOneReplyGuard implements Reply {
         }
         sink = null;
         author = null;
-        result = null;
+        hash.releaseResult();
         mustBeComplete = false;
     }
 
@@ -360,19 +306,17 @@ public final class ExactlyOneReplyGuard implements Reply {
      */
     @Override
     public void ok() {
-        if (settled || hash != 0 || alternate != 0) {
+        if (hash.tryOk()) {
+            write(0, Reply::ok);
+        } else {
             simple("OK");
-            return;
         }
-        hash = OK_HASH;
-        alternate = OK_ALTERNATE_HASH;
-        write(0, Reply::ok);
     }
 
     @Override
     public void simple(String text) {
-        mixIntoHash(SIMPLE, text);
-        alternate = text.equals("OK") ? DeterministicHash.mix(alternate, 1) : DeterministicHash.value(alternate, text);
+        replyBytes += text.length();
+        hash.simple(text);
         write(0, to -> to.simple(text));
     }
 
@@ -385,15 +329,14 @@ public final class ExactlyOneReplyGuard implements Reply {
     /** An error has the same result hash whether it was thrown or written. */
     private void error(String message, Consumer<ReplySink> call) {
         lastError = message;
-        mixIntoHash(ERROR, message);
-        alternate = hash;
+        replyBytes += message.length();
+        hash.error(message);
         write(0, call);
     }
 
     @Override
     public void integer(long value) {
-        mixIntoHash(INTEGER, value);
-        alternate = DeterministicHash.value(alternate, value);
+        hash.integer(value);
         write(0, to -> to.integer(value));
     }
 
@@ -405,8 +348,8 @@ public final class ExactlyOneReplyGuard implements Reply {
     @Override
     public void bulk(byte[] bytes, int offset, int length) {
         if (!isRead) {
-            count(bytes, offset, length);
-            alternate = DeterministicHash.mix(DeterministicHash.mix(alternate, 2), bytes, offset, length);
+            replyBytes += length;
+            hash.bulk(bytes, offset, length);
         }
         write(0, to -> to.bulk(bytes, offset, length));
     }
@@ -414,55 +357,44 @@ public final class ExactlyOneReplyGuard implements Reply {
     @Override
     public void text(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        count(bytes, 0, bytes.length);
-        alternate = DeterministicHash.value(alternate, text);
+        replyBytes += bytes.length;
+        hash.text(text, bytes);
         write(0, to -> to.bulk(bytes));
-    }
-
-    private void count(byte[] bytes, int offset, int length) {
-        replyBytes += length;
-        if (settled) {
-            replied = DeterministicHash.mix(DeterministicHash.mix(replied, BULK), bytes, offset, length);
-        } else {
-            hash = DeterministicHash.mix(DeterministicHash.mix(hash, BULK), bytes, offset, length);
-        }
     }
 
     @Override
     public void nil() {
-        mixIntoHash(5, 0);
-        alternate = DeterministicHash.mix(alternate, 1);
+        hash.nil();
         write(0, Reply::nil);
     }
 
     @Override
     public void nilArray() {
-        mixIntoHash(6, 0);
+        hash.nilArray();
         write(0, Reply::nilArray);
     }
 
     @Override
     public void array(int size) {
-        mixIntoHash(ARRAY, size);
-        alternate = DeterministicHash.mix(DeterministicHash.mix(alternate, 9), size);
+        hash.array(size);
         write(size, to -> to.array(size));
     }
 
     @Override
     public void map(int size) {
-        mixIntoHash(8, size);
+        hash.map(size);
         write(2L * size, to -> to.map(size));
     }
 
     @Override
     public void set(int size) {
-        mixIntoHash(9, size);
+        hash.set(size);
         write(size, to -> to.set(size));
     }
 
     @Override
     public void pairs(int size) {
-        mixIntoHash(PAIRS, size);
+        hash.pairs(size);
         write(2L * size, to -> to.pairs(size));
     }
 
@@ -474,7 +406,7 @@ public final class ExactlyOneReplyGuard implements Reply {
 
     @Override
     public void entries(int size) {
-        mixIntoHash(ENTRIES, size);
+        hash.entries(size);
         write(size, to -> to.entries(size));
     }
 
@@ -485,46 +417,28 @@ public final class ExactlyOneReplyGuard implements Reply {
 
     @Override
     public void decimal(double value) {
-        mixIntoHash(DECIMAL, Double.doubleToLongBits(value));
-        alternate = DeterministicHash.value(alternate, value);
+        hash.decimal(value);
         write(0, to -> to.decimal(value));
     }
 
     @Override
     public void decimal(String number) {
-        mixIntoHash(DECIMAL_TEXT, number);
-        alternate = DeterministicHash.value(alternate, number);
+        replyBytes += number.length();
+        hash.decimal(number);
         write(0, to -> to.decimal(number));
     }
 
     @Override
     public void bool(boolean value) {
-        mixIntoHash(BOOL, value ? 1 : 0);
-        alternate = DeterministicHash.value(alternate, value);
+        hash.bool(value);
         write(0, to -> to.bool(value));
     }
 
     @Override
     public void verbatim(String text) {
-        mixIntoHash(12, text);
-        write(0, to -> to.verbatim(text));
-    }
-
-    private void mixIntoHash(int kind, long value) {
-        if (settled) {
-            replied = DeterministicHash.mix(DeterministicHash.mix(replied, kind), value);
-        } else {
-            hash = DeterministicHash.mix(DeterministicHash.mix(hash, kind), value);
-        }
-    }
-
-    private void mixIntoHash(int kind, String text) {
         replyBytes += text.length();
-        if (settled) {
-            replied = DeterministicHash.mix(DeterministicHash.mix(replied, kind), text);
-        } else {
-            hash = DeterministicHash.mix(DeterministicHash.mix(hash, kind), text);
-        }
+        hash.verbatim(text);
+        write(0, to -> to.verbatim(text));
     }
 
     /**

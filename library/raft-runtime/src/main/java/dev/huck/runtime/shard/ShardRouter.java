@@ -75,10 +75,9 @@ public final class ShardRouter {
     }
 
     /** Resolves a command, which then needs no further lookup or check of permissions on this node. */
-    public void route(RoutedCommand request, Command command) {
-        ResolvedCommand resolved = home.using(request.settings()).resolve(command);
+    public void route(RoutedCommand request, Command command, CommandLookup lookup) {
+        ResolvedCommand resolved = home.using(request.settings()).resolve(command, lookup);
         request.setResolved(resolved);
-        CommandLookup lookup = resolved.lookup();
         CommandSpec spec = resolved.spec();
         try {
             if (transaction.isOpen() && !lookup.hasFlag("never_queued")) {

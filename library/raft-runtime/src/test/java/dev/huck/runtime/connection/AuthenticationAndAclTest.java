@@ -114,12 +114,6 @@ class AuthenticationAndAclTest {
     }
 
     @Test
-    void ruleAboutGroupsIsNotLoggedUnlessGroupsAreSupported() {
-        assertEquals("-ERR this node has only one group", received(owner.send("ACL SETUSER app allgroups")));
-        assertEquals(":0", received(owner.send("ACL DELUSER app")));
-    }
-
-    @Test
     void commandsAreRejectedBeforeLogin() {
         TestClient guest = shell.connect();
         assertFalse(guest.session.isLoggedIn());

@@ -1,5 +1,7 @@
 package dev.huck.runtime.connection;
 
+import dev.huck.raft.api.redis.RedisHooks;
+import dev.huck.raft.api.redis.RedisCaller;
 import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -39,7 +41,7 @@ class CommandPreparerTest {
     };
 
     /** A state machine whose {@code run} command prepares the command given in its arguments. */
-    private static final class PreparingMachine implements Machine {
+    private static final class PreparingMachine implements Machine, RedisHooks {
         private final CommandTable commands = CommandTable.builder()
                 .prepared("run", atLeast(1), (caller, command) -> chosen(command), UnaryOperator.identity())
                 .local("who", arity(0), (command, reply) -> reply.ok(), UnaryOperator.identity())
@@ -65,9 +67,17 @@ class CommandPreparerTest {
                 String refusal = caller.refusal(Command.of("secret"));
                 String text = caller.name() + " " + caller.protocol() + " " + refusal;
                 applier.reply(reply -> reply.text(text));
+            } else if (command.name().equals("where")) {
+                int database = RedisCaller.of(applier.caller()).database();
+                applier.reply(reply -> reply.integer(database));
             } else {
                 commands.dispatch(applier, command);
             }
+        }
+
+        @Override
+        public int databases() {
+            return 4;
         }
 
         @Override
@@ -122,8 +132,8 @@ class CommandPreparerTest {
     @Test
     void preparedCommandUsesConnectionsDatabase() {
         assertTrue(session.select(3));
-        assertEquals("$3 false", answer("run where"));
-        assertEquals("$3 false", answer("run run where"));
+        assertEquals(":3", answer("run where"));
+        assertEquals(":3", answer("run run where"));
     }
 
     @Test

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Consistency;
@@ -159,16 +158,6 @@ final class ForwardedWriteTrackerTest {
     }
 
     @Test
-    void localReadFailsWhenLaterWriteMayBeLoggedWithoutOrigin() {
-        client.read(Consistency.HIGH, "get").send("inc");
-        nextForwarded();
-        leaderReplies(nextForwarded(), 1);
-        shell.configure(2);
-        String received = client.received();
-        assertTrue(received.matches("-CLUSTERDOWN the state may already include a later write.* :1"), received);
-    }
-
-    @Test
     void readDoesNotSeeLaterWriteThatLeaderHasAnswered() {
         client.read(Consistency.MEDIUM, "get");
         client.send("inc", "add 5");
@@ -284,18 +273,11 @@ final class ForwardedWriteTrackerTest {
     }
 
     @Test
-    void writesGetOriginOnlyIfAllMembersSupportOrigins() {
+    void eachWriteGetsAnOriginOfItsOwn() {
         client.send("inc");
-        QueuedClientCommand marked = nextForwarded();
-        assertNotNull(marked.origin());
+        QueuedClientCommand first = nextForwarded();
+        assertNotNull(first.origin());
         client.send("inc");
-        assertNotEquals(marked.origin(), nextForwarded().origin());
-        shell.configure(2);
-        client.send("inc");
-        assertNull(nextForwarded().origin());
-        loseLeader(marked); // The leader may have learned of the older member before it logged the command.
-        shell.beginTerm();
-        String received = client.received();
-        assertTrue(received.startsWith("-UNKNOWN "), received);
+        assertNotEquals(first.origin(), nextForwarded().origin());
     }
 }

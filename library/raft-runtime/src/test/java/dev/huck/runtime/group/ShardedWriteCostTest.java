@@ -48,7 +48,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -304,11 +303,6 @@ class ShardedWriteCostTest {
         @Override
         public boolean servesWhileFull(Command command) {
             return table.servesWhileFull(command);
-        }
-
-        @Override
-        public UnaryOperator<Command> groupCommand(String name) {
-            return table.groupCommand(name);
         }
     }
 

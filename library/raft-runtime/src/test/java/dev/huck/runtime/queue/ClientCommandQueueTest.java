@@ -23,7 +23,7 @@ final class ClientCommandQueueTest {
         QueuedClientCommand first = operation();
         QueuedClientCommand second = operation();
         QueuedClientCommand third = operation();
-        first.next = second;
+        first.setNext(second);
         queue.add(first, second);
         queue.add(third, third);
         assertSame(first, queue.head());
@@ -54,7 +54,7 @@ final class ClientCommandQueueTest {
         queue.add(second, second);
         queue.pop();
         queue.pop();
-        assertNull(first.next);
+        assertNull(first.next());
     }
 
     @Test
@@ -64,7 +64,7 @@ final class ClientCommandQueueTest {
         Thread producer = new Thread(() -> {
             for (int i = 0; i < count; i++) {
                 QueuedClientCommand operation = operation();
-                operation.index = i;
+                operation.setIndex(i);
                 queue.add(operation, operation);
             }
         });
@@ -74,7 +74,7 @@ final class ClientCommandQueueTest {
             if (head == null) {
                 Thread.onSpinWait();
             } else {
-                assertEquals(seen, head.index);
+                assertEquals(seen, head.index());
                 queue.pop();
                 seen++;
             }

@@ -33,7 +33,7 @@ class EscapedErrorHashTest {
         guard.replace("BUSY the room is taken");
 
         long released =
-                DeterministicHash.mix(DeterministicHash.mix(0, ExactlyOneReplyGuard.ERROR), "BUSY the room is taken");
+                DeterministicHash.mix(DeterministicHash.mix(0, ResultHash.ERROR), "BUSY the room is taken");
         assertEquals(released, guard.resultHash());
         assertEquals(released, guard.alternateHash());
         assertEquals(

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.consensus;
 
+import dev.huck.runtime.message.RaftMessageHandler;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.runtime.coverage.CoverageMark;
 import dev.huck.runtime.message.RaftMessage;
@@ -26,7 +27,7 @@ import dev.huck.runtime.message.RaftMessage.VoteReply;
  * Dispatches messages from peers: first adopts a newer term (Raft §5.1), then passes each message to the component that
  * handles it.
  */
-final class MessageDispatcher implements RaftMessage.Handler {
+final class MessageDispatcher implements RaftMessageHandler {
     private final Raft raft;
 
     MessageDispatcher(Raft raft) {

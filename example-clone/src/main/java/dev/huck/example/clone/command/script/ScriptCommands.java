@@ -20,32 +20,26 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Snapshot;
-import dev.huck.raft.api.StateChecksum;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
 import dev.huck.raft.api.redis.ScriptEngine;
 import dev.huck.raft.api.redis.ScriptEngine.Function;
 import dev.huck.raft.api.redis.ScriptEngine.Script;
 import java.io.DataInput;
-import java.io.DataOutput;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** {@code EVAL}, {@code FCALL}, {@code SCRIPT} and their variants. A script is one log entry and runs on every node. */
 public final class ScriptCommands {
-    private static final String NO_SCRIPT = "NOSCRIPT No matching script. Please use EVAL.";
-
-    private static final String LIBRARY_PART = "library ";
+    static final String NO_SCRIPT = "NOSCRIPT No matching script. Please use EVAL.";
     private static final int COPIED_BYTES_PER_SCRIPT = 48;
     private static final SharedInstances<FunctionLibrary> SHARED_LIBRARIES = new SharedInstances<>();
 
@@ -92,7 +86,7 @@ public final class ScriptCommands {
                 .help("Tells which scripts the nodes know.", "sha1 ..."));
         table.write("script|flush", arity(1, 2), this::flush, spec -> CommandSpec.of("script|flush", arity(1, 2))
                 .flags("noscript")
-                .check(ScriptCommands::checkFlush)
+                .check(ScriptSyntax::checkFlush)
                 .help("Lets the nodes forget all scripts.", "[ASYNC|SYNC]"));
         table.local(
                 "script|kill",
@@ -110,7 +104,7 @@ public final class ScriptCommands {
             table.write(spec.name(), spec.arity(), call, any -> spec);
         } else {
             WriteHandler run = (context, command, reply) -> run(context, command, reply, kind);
-            table.write(spec.name(), spec.arity(), run, any -> spec.check(command -> checkEval(command, kind)));
+            table.write(spec.name(), spec.arity(), run, any -> spec.check(command -> ScriptSyntax.checkEval(command, kind)));
         }
     }
 
@@ -180,38 +174,6 @@ public final class ScriptCommands {
         return lines;
     }
 
-    private static void checkEval(Command eval, EvalVariant kind) {
-        // Redis reports this error before it validates the other arguments.
-        if (kind.target == FirstArgument.SHA1 && eval.string(0).length() != 40) {
-            throw new CommandException(NO_SCRIPT);
-        }
-        checkKeys(eval);
-    }
-
-    private static void checkKeys(Command eval) {
-        long keys = eval.integer(1);
-        if (keys > eval.count() - 2) {
-            throw new CommandException("ERR Number of keys can't be greater than number of args");
-        } else if (keys < 0) {
-            throw new CommandException("ERR Number of keys can't be negative");
-        }
-    }
-
-    private static void checkKeysOfCall(Command fcall) {
-        try {
-            fcall.integer(1);
-        } catch (CommandException e) {
-            throw new CommandException("ERR Bad number of keys provided");
-        }
-        checkKeys(fcall);
-    }
-
-    private static void checkFlush(Command flush) {
-        if (flush.count() == 2 && !flush.is(1, "sync") && !flush.is(1, "async")) {
-            throw new CommandException("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
-        }
-    }
-
     /** Returns the revision of the script engine that runs a log entry. */
     static int revision(WriteContext context) {
         return CommandVersionGate.isBeforeRedis74(context)
@@ -268,7 +230,7 @@ public final class ScriptCommands {
         if (library == null || function == null) {
             throw new CommandException("ERR Function not found");
         }
-        checkKeysOfCall(command); // Redis also checks the keys only after it has found the function.
+        ScriptSyntax.checkKeysOfCall(command); // Redis also checks the keys only after it has found the function.
         boolean mayOnlyRead = function.flags().contains(ScriptShebang.NO_WRITES);
         if (isReadOnly && !mayOnlyRead) {
             throw new CommandException("ERR Can not execute a script with write flag using *_ro command.");
@@ -407,37 +369,6 @@ public final class ScriptCommands {
         reply.ok();
     }
 
-    /**
-     * A copy of the cached scripts and the function libraries, for a snapshot.
-     *
-     * @param stored the source of each library; unless the legacy engine has loaded it, its first byte, which is always
-     *     {@code #}, is replaced by the engine's revision
-     */
-    public record CapturedScripts(ReplicatedScriptCache.CapturedScriptCache cache, List<byte[]> stored) {
-        /** Returns the source of each library. */
-        public List<byte[]> libraries() {
-            return stored.stream().map(each -> withFirstByte(each, '#')).toList();
-        }
-
-        /** Adds the scripts and libraries, without their order. */
-        public void addTo(StateChecksum checksum) {
-            cache.loaded().forEach(checksum.part("loaded scripts")::add);
-            cache.evaluated().forEach(checksum.part("scripts of EVAL")::add);
-            stored.forEach(checksum.part("functions")::add);
-        }
-
-        /**
-         * Writes the snapshot section that follows the keys. An empty last section is omitted, so that the first
-         * release can read the snapshot.
-         */
-        public void write(DataOutput out, boolean hasLaterSection) throws IOException {
-            if (hasLaterSection || !cache.isEmpty() || !stored.isEmpty()) {
-                cache.write(out);
-                ReplicatedScriptCache.write(stored, out);
-            }
-        }
-    }
-
     /** Returns the source of each library by its name. */
     public Map<String, byte[]> librarySources() {
         Map<String, byte[]> sources = new TreeMap<>();
@@ -457,7 +388,7 @@ public final class ScriptCommands {
     /** Captures the hidden libraries, as a part of a snapshot. */
     public Snapshot captureHiddenLibraries() {
         List<byte[]> stored =
-                hiddenLibraries.all().stream().map(ScriptCommands::stored).toList();
+                hiddenLibraries.all().stream().map(CapturedScripts::storedForm).toList();
         return out -> ReplicatedScriptCache.write(stored, out);
     }
 
@@ -474,19 +405,7 @@ public final class ScriptCommands {
     public CapturedScripts capture() {
         return new CapturedScripts(
                 cache.capture(),
-                libraries.all().stream().map(ScriptCommands::stored).toList());
-    }
-
-    private static byte[] stored(FunctionLibrary library) {
-        return library.revision() == ScriptEngineLoader.LEGACY_REVISION
-                ? library.source()
-                : withFirstByte(library.source(), library.revision());
-    }
-
-    private static byte[] withFirstByte(byte[] source, int first) {
-        byte[] changed = source.clone();
-        changed[0] = (byte) first;
-        return changed;
+                libraries.all().stream().map(CapturedScripts::storedForm).toList());
     }
 
     public void restore(DataInput in) throws IOException {
@@ -504,61 +423,12 @@ public final class ScriptCommands {
         libraries.add(restored, false, true);
     }
 
-    private FunctionLibrary storedLibrary(byte[] stored) throws IOException {
-        return library(withFirstByte(stored, '#'), stored[0] == '#' ? ScriptEngineLoader.LEGACY_REVISION : stored[0]);
+    FunctionLibrary storedLibrary(byte[] stored) throws IOException {
+        return library(CapturedScripts.withFirstByte(stored, '#'), stored[0] == '#' ? ScriptEngineLoader.LEGACY_REVISION : stored[0]);
     }
 
-    /** Names the libraries and then the loaded scripts, after their contents. */
-    public Set<String> partNames() {
-        Set<String> names = new LinkedHashSet<>();
-        libraries.all().forEach(library -> names.add(partName(library)));
-        names.addAll(cache.loaded().keySet());
-        return names;
-    }
-
-    private static String partName(FunctionLibrary library) {
-        return LIBRARY_PART + library.revision() + " " + library.code().name();
-    }
-
-    /** Returns the content of one of the {@link #partNames}. */
-    public byte[] part(String name) {
-        Script script = cache.loaded().get(name);
-        return script != null
-                ? script.source()
-                : stored(libraries.all().stream()
-                        .filter(library -> partName(library).equals(name))
-                        .findAny()
-                        .orElseThrow());
-    }
-
-    /**
-     * Removes and adds libraries and loaded scripts.
-     *
-     * @param added the contents by name, as {@link #part} returns them
-     * @param isFlushed whether the scripts of {@code EVAL} are removed too
-     */
-    public void updateParts(Set<String> removed, Map<String, byte[]> added, boolean isFlushed) throws IOException {
-        List<FunctionLibrary> next = new ArrayList<>(libraries.all());
-        next.removeIf(library -> removed.contains(partName(library)));
-        for (Map.Entry<String, byte[]> part : added.entrySet()) {
-            if (part.getKey().startsWith(LIBRARY_PART)) {
-                byte[] stored = part.getValue();
-                if (stored.length == 0 || (stored[0] != '#' && stored[0] != ScriptEngineLoader.CURRENT_REVISION)) {
-                    throw CommandException.syntax();
-                }
-                next.add(storedLibrary(stored));
-            }
-        }
-        libraries.add(next, true, true);
-        if (isFlushed) {
-            cache.clearEvaluated();
-        }
-        removed.forEach(cache::unload);
-        added.forEach((name, source) -> {
-            if (!name.startsWith(LIBRARY_PART)) {
-                cache.load(new Script(ReplicatedScriptCache.name(source), source));
-            }
-        });
+    public ScriptParts parts() {
+        return new ScriptParts(this, cache, libraries);
     }
 
     /** Caches a script as {@code EVAL} does, without running it. */

@@ -48,13 +48,13 @@ public final class LocalGroupConnection implements GroupConnection {
     @Override
     public void submit(Command command, ReadOptions options, ConnectionSettings settings) {
         if (changesSubscriptions(command)) {
-            run(each -> each.submit(command, options, settings), settings);
+            run(each -> each.submit(command, each.lookUp(command), options, settings), settings);
         } else if (PartTag.isTagged(command)) {
             commands++;
             channel(settings).submitPart(command, options);
         } else {
             commands++;
-            channel(settings).submit(command, options, settings);
+            channel(settings).submit(command, channel.lookUp(command), options, settings);
         }
     }
 
@@ -69,7 +69,7 @@ public final class LocalGroupConnection implements GroupConnection {
             submit(command, options, settings);
         } else {
             commands++;
-            channel(settings).submitReserved(resolved == null ? channel.resolve(command) : resolved, options);
+            channel(settings).submitReserved(resolved == null ? channel.resolve(command, channel.lookUp(command)) : resolved, options);
         }
     }
 

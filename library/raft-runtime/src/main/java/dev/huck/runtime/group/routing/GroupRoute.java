@@ -1,31 +1,19 @@
 package dev.huck.runtime.group.routing;
 
-import dev.huck.raft.api.redis.RedisSession;
-import dev.huck.raft.api.Command;
-import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Machine;
 import dev.huck.runtime.connection.GroupChannel;
-import dev.huck.runtime.connection.ResolvedCommand;
-import dev.huck.runtime.group.connection.GroupConnection;
 import dev.huck.runtime.group.connection.GroupEndpoint;
 import dev.huck.runtime.group.connection.LocalGroupConnection;
 import dev.huck.runtime.group.connection.RecordingConnection;
 import dev.huck.runtime.group.directory.GroupRecord;
 import dev.huck.runtime.group.directory.ShardTable;
-import dev.huck.runtime.machine.ShardingHooks;
 import dev.huck.runtime.reply.ApplicationErrors;
-import dev.huck.runtime.reply.RecordedOutput;
-import dev.huck.runtime.reply.ReplyCodec;
 import java.util.ArrayDeque;
-import java.util.Collections;
 import java.util.HashSet;
-import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +47,7 @@ public final class GroupRoute {
     /** Not the state machine itself, which may be the default group's, and would keep its data after a restore. */
     private @Nullable Supplier<@Nullable Machine> prototype;
 
-    private @Nullable Link link;
+    private @Nullable ReplicaLink link;
     /** The client's previous route to this group, until that route has answered all its commands. */
     private @Nullable GroupRoute predecessor;
 
@@ -109,7 +97,7 @@ public final class GroupRoute {
      */
     public void connectHome(Runnable then) {
         GroupChannel channel = context.home();
-        Link home = new Link(null);
+        ReplicaLink home = new ReplicaLink(this, context, null);
         RecordingConnection recording = new RecordingConnection(
                 context.client(), home, channel.context().budget().replies());
         home.attach(new LocalGroupConnection(channel, recording, closed -> {}));
@@ -200,15 +188,15 @@ public final class GroupRoute {
 
     /** Leaves the group at once, because the client has disconnected. */
     public void close() {
-        Link last = link;
+        ReplicaLink last = link;
         disconnect();
         if (last != null) {
-            last.sent.forEach(request -> request.fail("ERR the client has left"));
+            last.failUnanswered("ERR the client has left");
         }
         failHeld("ERR the client has left");
     }
 
-    private void advance() {
+    void advance() {
         if (predecessor == null) {
             sendHeld();
             handOverIfIdle();
@@ -217,30 +205,28 @@ public final class GroupRoute {
 
     private void sendHeld() {
         if (!held.isEmpty() && !output.isEnding()) {
-            Link ready = connect();
+            ReplicaLink ready = connect();
             while (ready != null && !held.isEmpty()) {
                 ready.send(held.remove());
             }
         }
-        Link current = link;
+        ReplicaLink current = link;
         if (current == null) {
             return;
         }
-        if (held.isEmpty() && current.sent.isEmpty() && (isClosing || (current.isRetiring && !hasState))) {
+        if (held.isEmpty() && current.isIdle() && (isClosing || (current.isRetiring() && !hasState))) {
             disconnect();
-        } else if (output.hasInputEnded() && !current.hasInputEnded) {
+        } else if (output.hasInputEnded()) {
             // Also while commands are held, because those may wait for the blocked command that must be cancelled.
-            current.hasInputEnded = true;
-            current.connection().flush();
-            current.connection().inputEnded();
+            current.endInput();
         }
     }
 
     /** Returns the link over which the held commands can be sent now; null if they must wait or have failed. */
-    private @Nullable Link connect() {
-        Link current = link;
+    private @Nullable ReplicaLink connect() {
+        ReplicaLink current = link;
         long version = context.locator().version();
-        if (current != null && (current.endpoint == null || (version == seenVersion && !current.isRetiring))) {
+        if (current != null && (current.endpoint() == null || (version == seenVersion && !current.isRetiring()))) {
             return current;
         }
         GroupRecord group = findGroup();
@@ -249,12 +235,12 @@ public final class GroupRoute {
         }
         GroupEndpoint best = group.isReady() ? context.locator().endpoint(group, refused) : null;
         if (current != null) {
-            if (!current.isRetiring && (best == null || best.equals(current.endpoint))) {
+            if (!current.isRetiring() && (best == null || best.equals(current.endpoint()))) {
                 seenVersion = version;
                 return current;
             }
-            if (!current.sent.isEmpty() || hasState) {
-                return current.sent.isEmpty() ? current : null;
+            if (!current.isIdle() || hasState) {
+                return current.isIdle() ? current : null;
             }
             disconnect();
         }
@@ -264,7 +250,7 @@ public final class GroupRoute {
             waitForGroup(context.now() - resolvedAt > timeout ? timeout : Long.MAX_VALUE);
             return null;
         }
-        Link opened = new Link(best);
+        ReplicaLink opened = new ReplicaLink(this, context, best);
         opened.attach(best.open(id, context.clientOfShard(shard), seenIndex, opened));
         seenVersion = version;
         link = opened;
@@ -297,7 +283,7 @@ public final class GroupRoute {
         // A transaction or a subscription must not be continued in another group.
         if (!followsName || hasState) {
             failHeld("NOTFOUND the group '" + name + "' has been dropped; nothing was done");
-        } else if (link == null || link.sent.isEmpty()) {
+        } else if (link == null || link.isIdle()) {
             disconnect();
             id = UNRESOLVED;
             seenIndex = 0;
@@ -347,7 +333,7 @@ public final class GroupRoute {
         }
     }
 
-    private void retryLater() {
+    void retryLater() {
         if (isRetryScheduled) {
             return;
         }
@@ -373,282 +359,45 @@ public final class GroupRoute {
         }
     }
 
-    private void disconnect() {
-        Link last = link;
+    void disconnect() {
+        ReplicaLink last = link;
         link = null;
         hasState = false;
         mayBeBlocked = false;
-        if (last != null) {
-            last.connection().close();
-            if (last.tracking != null) {
-                // No replica remembers which keys the client has cached.
-                last.push(RecordedOutput.invalidation(null), null);
-                if (!isClosing && last.resubscription != null) {
-                    held.add(last.resubscription.waitingSince(context.now()));
-                    retryLater();
-                }
-            }
+        RoutedCommand resubscription = last == null ? null : last.close();
+        if (resubscription != null && !isClosing) {
+            held.add(resubscription.waitingSince(context.now()));
+            retryLater();
         }
     }
 
-    private @Nullable CommandSpec specOf(RoutedCommand request) {
-        ResolvedCommand resolved = request.resolved();
-        if (resolved != null && !resolved.lookup().isFound()) {
-            return resolved.spec();
-        }
-        Machine machine = prototype();
-        Command command = request.command();
-        return machine == null || command == null ? null : machine.commands().spec(command);
+    // ---- for the link
+
+    boolean uses(ReplicaLink candidate) {
+        return candidate.equals(link);
     }
 
-    private boolean hasFlag(@Nullable RoutedCommand request, String flag) {
-        CommandSpec spec = request == null ? null : specOf(request);
-        return spec != null && spec.flags().contains(flag);
+    void onReceived(long index, boolean hasStateNow) {
+        seenIndex = Math.max(seenIndex, index);
+        hasState = hasStateNow;
+        retries = 0;
     }
 
-    /** Whether a command may begin a transaction or a subscription, on which the client's later commands depend. */
-    private boolean mayCreateState(RoutedCommand request) {
-        CommandSpec spec = specOf(request);
-        Command command = request.command();
-        if (spec == null) {
-            return command != null && (prototype() == null || LocalGroupConnection.changesSubscriptions(command));
-        }
-        return spec.categories().contains("@transaction")
-                || (spec.keySpecs().isEmpty()
-                        && Collections.disjoint(
-                                spec.flags(), Set.of("write", "readonly", "may_replicate", "may_grow")));
+    void setMayBeBlocked(boolean value) {
+        mayBeBlocked = value;
     }
 
-    /** The connection to one replica, with its unanswered commands. */
-    private final class Link implements GroupConnection.Listener {
-        /** Null for the default group, which is always on this node. */
-        private final @Nullable GroupEndpoint endpoint;
+    /** Holds a command again, ahead of the others. */
+    void holdFirst(RoutedCommand request) {
+        held.addFirst(request);
+    }
 
-        private final ArrayDeque<RoutedCommand> sent = new ArrayDeque<>();
-        private ClientOutput.@Nullable Source source;
-        private RedisSession.@Nullable TrackingOptions tracking;
+    /** Prefers other replicas until the next retry. */
+    void avoid(@Nullable GroupEndpoint endpoint) {
+        refused.add(endpoint);
+    }
 
-        /** Writes invalidations, also those that arrive after tracking was turned off. */
-        private RedisSession.TrackingOptions.InvalidationWriter invalidations = (sink, keys) -> {};
-
-        /** Turns tracking on at the next replica, for a client that listens to prefixes and may send no command. */
-        private @Nullable RoutedCommand resubscription;
-
-        private ReplyOrder.@Nullable Slot lastAnswered;
-
-        /** When the oldest unanswered command became the oldest, if it is a blocking command. */
-        private long blockedSince;
-
-        private boolean isRetiring;
-        private boolean hasInputEnded;
-
-        Link(@Nullable GroupEndpoint endpoint) {
-            this.endpoint = endpoint;
-        }
-
-        void attach(GroupConnection connection) {
-            source = output.new Source(connection);
-        }
-
-        ClientOutput.Source source() {
-            return Objects.requireNonNull(source);
-        }
-
-        GroupConnection connection() {
-            return source().connection;
-        }
-
-        void send(RoutedCommand request) {
-            GroupConnection to = connection();
-            Command command = request.command();
-            Consumer<GroupChannel> operation = request.operation();
-            if (endpoint != null) {
-                updateTracking(request);
-            }
-            if (command != null) {
-                sent.add(request);
-                if (request.isReserved() && to instanceof LocalGroupConnection local) {
-                    local.submitReserved(command, request.resolved(), request.options(), request.settings());
-                } else {
-                    to.submit(command, request.options(), request.settings());
-                }
-            } else if (operation != null && to instanceof LocalGroupConnection local) {
-                sent.add(request);
-                local.run(operation, request.settings());
-            }
-            if (sent.size() == 1) {
-                onOldestChanged();
-            }
-            source().flushLater();
-        }
-
-        @SuppressWarnings("ReferenceEquality") // each change of the options creates a new instance
-        private void updateTracking(RoutedCommand request) {
-            RedisSession.TrackingOptions wanted = request.settings().tracking();
-            if (wanted != tracking) {
-                tracking = wanted;
-                invalidations = wanted == null ? invalidations : wanted.writer();
-                RoutedCommand change = RoutedCommand.tracking(request.settings(), request.since());
-                sent.add(change);
-                resubscription = wanted == null || wanted.prefixes().isEmpty()
-                        ? null
-                        : change.answering(failed -> output.disconnect());
-                connection().track(wanted, request.settings());
-            }
-        }
-
-        @Override
-        public void received(List<RecordedOutput> outputs, long index, boolean hasStateNow) {
-            post(() -> {
-                seenIndex = Math.max(seenIndex, index);
-                hasState = hasStateNow;
-                retries = 0;
-                boolean hasAnswer = false;
-                for (RecordedOutput each : outputs) {
-                    if (each.isAnswer()) {
-                        answer(each);
-                        hasAnswer = true;
-                    } else if (each.type() == RecordedOutput.Type.DELIVERY_CHECK
-                            && mayBeBlocked
-                            && !hasAnswer
-                            && output.backpressure.isPaused()) {
-                        output.disconnect(); // The replica asks whether the client is alive, which this node can't
-                        // tell.
-                    } else {
-                        push(each, source);
-                    }
-                }
-                if (hasAnswer) {
-                    onOldestChanged();
-                }
-                unblockIfRetiring();
-            });
-        }
-
-        private void answer(RecordedOutput reply) {
-            RoutedCommand request = sent.poll();
-            if (request == null) {
-                output.disconnect(); // Further replies would not match the client's commands.
-                return;
-            }
-            if (isRetiring && sent.isEmpty() && request.slot() != null && hasCode(reply, "UNBLOCKED")) {
-                if (hasFlag(request, "no_resend")) {
-                    request.fail("UNKNOWN the replica of the group '" + name
-                            + "' has moved while the command waited; the command may take effect");
-                } else {
-                    held.addFirst(afterWaiting(request));
-                }
-                return;
-            }
-            lastAnswered = request.slot() == null ? lastAnswered : request.slot();
-            if (reply.type() == RecordedOutput.Type.TAKEOVER) {
-                request.answer(reply.writtenBy(context.takeover(name, prototype(), request)));
-            } else if (endpoint != null && hasCode(reply, "CLUSTERDOWN")) {
-                // A client of shards can't know which group it has reached.
-                source().consume(reply);
-                request.fail(reply.errorMessage() + " (group '" + name + "')");
-            } else {
-                request.answer(reply, source);
-            }
-        }
-
-        private static boolean hasCode(RecordedOutput reply, String code) {
-            return reply.errorMessage() != null && ReplyCodec.isError(reply.bytes(), code);
-        }
-
-        /** Prepares the oldest unanswered command for the next replica, and returns it. */
-        private RoutedCommand afterWaiting(RoutedCommand request) {
-            long now = context.now();
-            Command command = request.command();
-            if (command != null && mayBeBlocked) {
-                request.replaceCommand(ShardingHooks.afterWaiting(prototype(), command, now - blockedSince));
-            }
-            return request.waitingSince(now);
-        }
-
-        private void onOldestChanged() {
-            mayBeBlocked = hasFlag(sent.peek(), "blocking");
-            blockedSince = mayBeBlocked ? context.now() : 0;
-        }
-
-        void push(RecordedOutput received, ClientOutput.@Nullable Source from) {
-            RedisSession.TrackingOptions.InvalidationWriter writer = invalidations;
-            RecordedOutput message = received.type() == RecordedOutput.Type.INVALIDATION
-                    ? received.writtenBy(client -> writer.write(client.replies(), received.keys()))
-                    : received;
-            RoutedCommand next = sent.peek();
-            Command command = next == null ? null : next.command();
-            ReplyOrder.Slot slot = next == null ? null : next.slot();
-            if (command != null && slot != null && LocalGroupConnection.changesSubscriptions(command)) {
-                output.order.addBefore(slot, message, from);
-            } else {
-                output.order.addAfter(lastAnswered, message, from);
-            }
-        }
-
-        @Override
-        public void retiring() {
-            post(() -> {
-                isRetiring = true;
-                refused.add(endpoint);
-                unblockIfRetiring();
-            });
-        }
-
-        /** Ends a blocked command, so that it can block again at another replica. It may not have blocked yet. */
-        void unblockIfRetiring() {
-            if (isRetiring && mayBeBlocked && sent.size() == 1 && !isRetryScheduled) {
-                connection().unblock(true);
-                retryLater();
-            }
-        }
-
-        @Override
-        public void ended(GroupConnection.EndReason reason) {
-            post(() -> {
-                boolean mayHaveRun = reason != GroupConnection.EndReason.REFUSED;
-                if (reason == GroupConnection.EndReason.DISCONNECTED) {
-                    output.disconnect();
-                    return;
-                }
-                if (mayHaveRun && (hasState || sent.stream().anyMatch(GroupRoute.this::mayCreateState))) {
-                    output.disconnect();
-                }
-                refused.add(endpoint);
-                sent.removeIf(request -> request.command() == null);
-                if (mayHaveRun && mayBeBlocked && !sent.isEmpty()) {
-                    sent.addFirst(afterWaiting(sent.remove()));
-                }
-                disconnect();
-                if (mayHaveRun && !sent.stream().allMatch(request -> hasFlag(request, "readonly"))) {
-                    failSent();
-                }
-                while (!sent.isEmpty()) {
-                    RoutedCommand request = sent.removeLast();
-                    held.addFirst(mayHaveRun ? request.waitingSince(context.now()) : request);
-                }
-            });
-        }
-
-        /** Reads fail too, because they would see the client's later writes if they were sent again. */
-        private void failSent() {
-            for (RoutedCommand request = sent.poll(); request != null; request = sent.poll()) {
-                String cause = " the replica of the group '" + name + "' has stopped or can't be reached; ";
-                request.fail(
-                        hasFlag(request, "readonly")
-                                ? "CLUSTERDOWN" + cause + "nothing was done"
-                                : "UNKNOWN" + cause + "the command may take effect");
-            }
-        }
-
-        /** Handles an event of this link, unless the route has left the link. */
-        private void post(Runnable event) {
-            output.lock.post(() -> {
-                if (equals(link)) {
-                    event.run();
-                    advance();
-                }
-            });
-        }
+    boolean isRetryScheduled() {
+        return isRetryScheduled;
     }
 }

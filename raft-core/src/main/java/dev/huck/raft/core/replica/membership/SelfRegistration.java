@@ -45,9 +45,9 @@ public final class SelfRegistration {
     /** This node, with all versions that it supports. */
     private final Member self;
 
-    private final VersionHold hold;
     private final ProgramSummary program;
     private final Host host;
+    private final AnnouncedVersions versions;
 
     private @Nullable ClusterContactAddresses joining;
     /** The members' addresses from {@code --join} or {@code --discover}; null if neither option is given. */
@@ -109,8 +109,8 @@ public final class SelfRegistration {
         this.thread = thread;
         this.peers = peers;
         this.self = self;
-        this.hold = hold;
         this.host = host;
+        this.versions = new AnnouncedVersions(environment, self, hold, host::hasReplayed);
     }
 
     /** Asks to join a cluster, or announces this node's address and versions, if either is needed. */
@@ -354,17 +354,8 @@ public final class SelfRegistration {
         }
     }
 
-    /** Whether this node's entry differs from what the node offers now, or will offer once nothing limits it. */
     private boolean isMemberEntryOutdated() {
-        Configuration configuration = host.status().configuration();
-        Member recorded = configuration.member(self.storeId());
-        return isOutdated(recorded, self) || isOutdated(recorded, announced(configuration));
-    }
-
-    private static boolean isOutdated(@Nullable Member recorded, Member actual) {
-        return recorded != null
-                && !(recorded.address().equals(actual.address())
-                        && recorded.versions().equals(actual.versions()));
+        return versions.isOutdatedIn(host.status().configuration());
     }
 
     /**
@@ -402,7 +393,7 @@ public final class SelfRegistration {
                             target,
                             0,
                             new JoinRequest(
-                                    announced(seen.configuration()).withVotingStatus(Member.VotingStatus.VOTER),
+                                    versions.announced(seen.configuration()).withVotingStatus(Member.VotingStatus.VOTER),
                                     false,
                                     false));
                 }
@@ -440,27 +431,9 @@ public final class SelfRegistration {
 
     /** Returns this node as it may be announced now, and lets it raise the version in use as far. */
     private Member offer(Configuration configuration) {
-        Member announced = announced(configuration);
+        Member announced = versions.announced(configuration);
         host.offer(announced.versions().machineMax());
         return announced;
-    }
-
-    /** Returns this node as it may be announced now. */
-    private Member announced(Configuration configuration) {
-        Member recorded = configuration.member(self.storeId());
-        if (recorded == null) {
-            return within(VersionLimit.NONE, configuration);
-        }
-        Member.SupportedVersions before = recorded.versions();
-        Member offered = within(
-                environment.versionLimit().atLeast(before.protocolMax(), configuration.machine()), configuration);
-        return host.hasReplayed() ? offered : offered.withMachineUpTo(before.machineMax());
-    }
-
-    /** Returns this node with the versions that both a limit and its hold allow. */
-    private Member within(VersionLimit limit, Configuration configuration) {
-        VersionLimit held = hold.limit(limit, environment.replica(), configuration);
-        return self.at(self.address(), held.apply(self.versions()));
     }
 
     private void announceOnce() {
@@ -470,7 +443,7 @@ public final class SelfRegistration {
             announcing = false;
             return;
         }
-        if (!isOutdated(seen.configuration().member(self.storeId()), announced) && !needsLeader()) {
+        if (!AnnouncedVersions.isOutdated(seen.configuration().member(self.storeId()), announced) && !needsLeader()) {
             retry = MIN_RETRY_NANOS;
             thread.schedule(MIN_RETRY_NANOS, this::announceOnce);
             return;

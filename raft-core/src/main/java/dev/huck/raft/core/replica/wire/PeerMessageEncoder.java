@@ -1,5 +1,6 @@
 package dev.huck.raft.core.replica.wire;
 
+import dev.huck.runtime.message.RaftMessageHandler;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.runtime.cluster.EnumCodes;
@@ -42,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes messages as {@link PeerMessageDecoder} reads them: a byte for the type, then the fields in the order of the record. */
 final class PeerMessageEncoder
-        implements PeerMessage.Handler, RaftMessage.Handler, DigestMessage.Handler, ForwardingMessage.Handler {
+        implements PeerMessage.Handler, RaftMessageHandler, DigestMessage.Handler, ForwardingMessage.Handler {
     private final PeerFrameWriter out;
 
     PeerMessageEncoder(PeerFrameWriter out) {
@@ -51,7 +52,7 @@ final class PeerMessageEncoder
 
     @Override
     public void on(RaftMessage message) {
-        message.handle((RaftMessage.Handler) this);
+        message.handle((RaftMessageHandler) this);
     }
 
     // ---- consensus

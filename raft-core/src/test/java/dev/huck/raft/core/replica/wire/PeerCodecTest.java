@@ -75,12 +75,12 @@ class PeerCodecTest {
     @Test
     void layoutOfFrameIsPinned() {
         assertEquals(
-                "0001" + "1122334455667788" + "0000000000000009"
+                "0006" + "1122334455667788" + "0000000000000009"
                         + "fffffffffffffffe" // version, cluster, group, receiver
                         + "0000000e" + "3132372e302e302e313a37343831" // sender's address
                         + "000000000000000c" + "fffffffffffffff3" + "000000000000000e" // incarnation, run, heard
                         + "09" + "0000000000000001" + "fffffffffffffffe" + "0000000000000003" // type, from, to, term
-                        + "fe5be0ad", // CRC32C
+                        + "66606dbb", // CRC32C
                 HexFormat.of().formatHex(PeerCodec.encode(SMALL)));
     }
 
