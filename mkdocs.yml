@@ -131,6 +131,7 @@ nav:
       - repository/CHANGELOG.md
   - Internals:
       - internals/architecture.md
+      - internals/formats.md
       - internals/glossary.md
       - internals/testing.md
       - repository/CONTRIBUTING.md
