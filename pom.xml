@@ -762,9 +762,6 @@
           <name>lint</name>
         </property>
       </activation>
-      <modules>
-        <module>testing/caching-javac</module>
-      </modules>
       <build>
         <defaultGoal>test-compile</defaultGoal>
         <directory>${project.basedir}/target/lint</directory>
@@ -861,38 +858,6 @@
             </executions>
           </plugin>
         </plugins>
-      </build>
-    </profile>
-    <!-- testing/caching-javac runs the linters of every module but itself. -->
-    <profile>
-      <id>caching-javac</id>
-      <activation>
-        <property>
-          <name>lint</name>
-        </property>
-        <file>
-          <missing>${basedir}/src/main/java/dev/huck/javac</missing>
-        </file>
-      </activation>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerId>caching-javac</compilerId>
-              </configuration>
-              <dependencies>
-                <dependency>
-                  <groupId>dev.huck</groupId>
-                  <artifactId>caching-javac</artifactId>
-                  <version>${project.version}</version>
-                </dependency>
-              </dependencies>
-            </plugin>
-          </plugins>
-        </pluginManagement>
       </build>
     </profile>
 

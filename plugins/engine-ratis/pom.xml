@@ -41,12 +41,6 @@
       <groupId>dev.huck</groupId>
       <artifactId>raft-runtime</artifactId>
     </dependency>
-    <!-- Ratis runs without it. Programs of earlier releases get Huck's own engine through this dependency. -->
-    <dependency>
-      <groupId>dev.huck</groupId>
-      <artifactId>raft-core</artifactId>
-      <scope>runtime</scope>
-    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>

@@ -15,6 +15,8 @@ module dev.huck.raft.api {
             dev.huck.common,
             dev.huck.example.clone,
             dev.huck.json,
+            dev.huck.log.chronicle,
+            dev.huck.log.segment,
             dev.huck.raft.runtime,
             dev.huck.raft.testkit,
             dev.huck.server,

@@ -19,6 +19,9 @@ module dev.huck.raft.testkit {
     exports dev.huck.raft.testkit.storm.program;
     exports dev.huck.raft.testkit.transport;
 
+    opens dev.huck.raft.testkit.log to
+            org.junit.platform.commons;
+
     uses dev.huck.raft.api.spi.LogStoreProvider;
     uses dev.huck.raft.api.spi.TransportProvider;
 }

@@ -39,7 +39,8 @@ import java.util.UUID;
 import java.util.function.UnaryOperator;
 
 /** The state machine of the coordination service. It only combines the features: the tree and the locks. */
-public final class Coordinator implements Machine, TimeCorrection.Handler, LeaseAware, RecreationAware, UnescapedErrors, MemoryAccount {
+public final class Coordinator
+        implements Machine, TimeCorrection.Handler, LeaseAware, RecreationAware, UnescapedErrors, MemoryAccount {
     /** The format version of the whole snapshot. Each feature's section has a format version of its own. */
     private static final int FORMAT = 1;
 

@@ -105,12 +105,6 @@ public final class BenchmarkHost {
         firstOutputLine("sync", "-f", folder.toString());
     }
 
-    /** Returns the maximum number of files and connections that a process may have open on this host. */
-    public static long maxOpenFiles() throws IOException {
-        String limit = line("/proc/self/limits", "Max open files").replaceFirst("Max open files\\s+(\\w+).*", "$1");
-        return limit.matches("\\d+") ? Long.parseLong(limit) : Long.MAX_VALUE;
-    }
-
     /** Memory available without taking it from other programs, in megabytes. */
     public static long availableMb() throws IOException {
         return Long.parseLong(line("/proc/meminfo", "MemAvailable").replace(" kB", "")) / 1024;

@@ -69,14 +69,6 @@ public final class HostBaselines {
         }
     }
 
-    /**
-     * Returns the target latency of a SET on three nodes that share a disk, in microseconds: two synced appends, each
-     * concurrent with the other nodes' appends, and two round trips.
-     */
-    public double twoAppendsAndRoundTrips() {
-        return 2 * p50(APPENDS_AT_ONCE) + 2 * p50(ROUND_TRIP);
-    }
-
     private double p50(String name) {
         return PerformanceMetrics.median(measured.getOrDefault(name, List.of()), OperationTimings::p50);
     }

@@ -39,11 +39,6 @@ public final class NodeLauncher {
         return new NodeLauncher(other, jvmFlags);
     }
 
-    /** Returns a launcher whose nodes have this maximum heap. */
-    public NodeLauncher withHeap(int megabytes) {
-        return new NodeLauncher(program, (jvmFlags == null ? "" : jvmFlags + " ") + "-Xmx" + megabytes + "m");
-    }
-
     /** Returns the folder that contains the launcher script. */
     Path folder() {
         return program.resolveSibling(".").normalize();

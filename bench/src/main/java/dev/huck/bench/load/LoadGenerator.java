@@ -87,17 +87,6 @@ public final class LoadGenerator implements AutoCloseable {
         }
     }
 
-    /** Runs a load until a condition holds, at most for the load's duration. Error replies are only counted. */
-    public static LoadResult runUntil(LoadSpec load, BooleanSupplier isDone, ResourceMonitor monitor)
-            throws IOException {
-        SplittableRandom random = new SplittableRandom();
-        try (LoadGenerator generator = new LoadGenerator(load, () -> random.nextLong(load.keys()))) {
-            generator.isDone = isDone;
-            generator.maxErrorReplies = Integer.MAX_VALUE;
-            return generator.run(monitor);
-        }
-    }
-
     /**
      * Sends a load's command once for each key, in random order and at full speed, however long that takes. The load's
      * durations and rate are ignored.

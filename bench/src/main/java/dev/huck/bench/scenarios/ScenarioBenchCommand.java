@@ -43,35 +43,13 @@ import picocli.CommandLine.Spec;
 public final class ScenarioBenchCommand implements Callable<Integer> {
     private static List<BenchmarkScenario> all(OtherBuildScenario builds) {
         return List.of(
-                new SetLatencyScenario(),
-                new SnapshotLatencyScenario(),
-                new PausedFollowerScenario(),
-                new NodeJoinScenario(),
-                new IdleClusterScenario(),
-                new IdleTickCostScenario(),
-                new MemoryUsageScenario(),
-                new StartupTimeScenario(),
-                new ManyConnectionsScenario(),
-                new IdleAndSlowClientsScenario(),
-                new MisbehavingClientsScenario(),
-                new TlsOverheadScenario(),
                 new FollowedClusterScenario(),
                 new SingleNodeScenario(),
                 new ThroughputScenario(),
                 new ManyKeysScenario(),
-                new LargeStateScenario(),
-                new RedisBenchmarkScenario(),
-                new ScriptCpuScenario(),
-                new CollectionMemoryScenario(),
-                new CompressionScenario(),
-                new ClusterSizeScenario(),
                 builds,
                 new ManyGroupsScenario(),
-                new GroupChurnScenario(),
-                new ShardThroughputScenario(),
-                new ShardScriptsScenario(),
-                new ShardCapacityScenario(),
-                new ShardGrowthScenario());
+                new ShardThroughputScenario());
     }
 
     /** The names of all scenarios, for the {@code --help} text. */

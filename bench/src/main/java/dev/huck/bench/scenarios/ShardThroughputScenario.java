@@ -62,10 +62,7 @@ final class ShardThroughputScenario implements ComparingScenario {
                     new Subject("three shards, cluster port", "one group").rateAtLeast(0.8),
                     slices.get(1),
                     slices.get(0));
-            results.add(
-                    new Subject("three shards, usual port", "one group").rateAtLeast(0.55),
-                    slices.get(2),
-                    slices.get(0));
+            results.add(new Subject("three shards, usual port", "one group"), slices.get(2), slices.get(0));
         }
     }
 

@@ -1,8 +1,5 @@
 package dev.huck.example.clone;
 
-import dev.huck.example.clone.command.script.CapturedScripts;
-import dev.huck.raft.api.redis.RedisCaller;
-import dev.huck.raft.api.redis.RedisHooks;
 import dev.huck.common.LoggedRefusals;
 import dev.huck.example.clone.command.blocking.PopRedelivery;
 import dev.huck.example.clone.command.dump.CommandEffects;
@@ -23,6 +20,7 @@ import dev.huck.example.clone.command.memory.HeapSizeProposer;
 import dev.huck.example.clone.command.memory.KeyEvictor;
 import dev.huck.example.clone.command.memory.MemoryUsageCommand;
 import dev.huck.example.clone.command.memory.WriteGrowthLimiter;
+import dev.huck.example.clone.command.script.CapturedScripts;
 import dev.huck.example.clone.command.script.ScriptCommands;
 import dev.huck.example.clone.command.script.ScriptEngineLoader;
 import dev.huck.example.clone.command.stream.StreamTimers;
@@ -32,13 +30,13 @@ import dev.huck.example.clone.command.support.ReadOnlyMode;
 import dev.huck.example.clone.command.transaction.ClientTransaction;
 import dev.huck.example.clone.command.transaction.SelectedDatabaseApplier;
 import dev.huck.example.clone.command.transaction.TransactionCommands;
-import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
 import dev.huck.example.clone.store.KeyspaceChecksum;
 import dev.huck.example.clone.store.KeyspaceSnapshotFormat;
 import dev.huck.example.clone.store.ReadyKeys;
 import dev.huck.example.clone.store.ReplicatedSettings;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
@@ -50,14 +48,16 @@ import dev.huck.raft.api.KeyListener;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MemoryAccount;
 import dev.huck.raft.api.Metric;
+import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.Sharding;
 import dev.huck.raft.api.ShortReads;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.TimeCorrection;
 import dev.huck.raft.api.UnescapedErrors;
-import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.redis.RedisCaller;
+import dev.huck.raft.api.redis.RedisHooks;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -70,7 +70,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine of the Redis clone: the keys, their values and the Redis commands that work on them. */
-public final class CloneMachine implements Machine, RedisHooks, ShortReads, UnescapedErrors, SchemaAware, MemoryAccount, TimeCorrection.Handler {
+public final class CloneMachine
+        implements Machine,
+                RedisHooks,
+                ShortReads,
+                UnescapedErrors,
+                SchemaAware,
+                MemoryAccount,
+                TimeCorrection.Handler {
 
     /** A fast command takes a time in proportion to its arguments, as {@code MGET} does. */
     private static final int MAX_SHORT_READ_ARGUMENTS = 32;
@@ -169,7 +176,13 @@ public final class CloneMachine implements Machine, RedisHooks, ShortReads, Unes
             handle(applier, command);
         } else {
             handle(
-                    new SelectedDatabaseApplier(applier, database, commands, versionGate, RedisCaller.of(caller).database(), null),
+                    new SelectedDatabaseApplier(
+                            applier,
+                            database,
+                            commands,
+                            versionGate,
+                            RedisCaller.of(caller).database(),
+                            null),
                     command);
         }
     }
@@ -464,7 +477,8 @@ public final class CloneMachine implements Machine, RedisHooks, ShortReads, Unes
 
     private CommandTable table(ReadyKeys readyKeys, WriteGrowthLimiter growth) {
         CommandEffects effects = new CommandEffects(database, scripts);
-        CommandTable.Builder table = CommandWrappers.builder(database, effects, eviction, growth, readOnly, imports.copy(), stream);
+        CommandTable.Builder table =
+                CommandWrappers.builder(database, effects, eviction, growth, readOnly, imports.copy(), stream);
         new DatabaseCommands(database, readyKeys, readOnly).declare(table);
         SelectedDatabaseApplier.declare(table);
         eviction.declare(table);

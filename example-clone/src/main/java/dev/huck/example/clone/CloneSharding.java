@@ -1,20 +1,21 @@
 package dev.huck.example.clone;
 
-import dev.huck.example.clone.command.script.CapturedScripts;
 import dev.huck.example.clone.command.dump.RedisImportCommands;
 import dev.huck.example.clone.command.dump.ReplicationCommands;
 import dev.huck.example.clone.command.dump.ShardedReplicationStatus;
 import dev.huck.example.clone.command.memory.GrantedMemory;
+import dev.huck.example.clone.command.script.CapturedScripts;
 import dev.huck.example.clone.command.script.ScriptCommands;
 import dev.huck.example.clone.command.stream.XreadPositions;
 import dev.huck.example.clone.command.support.ShardRules;
 import dev.huck.example.clone.command.support.TransactionBuiltins;
 import dev.huck.example.clone.command.transaction.TransactionCommands;
-import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.MemoryGrants;
 import dev.huck.example.clone.store.ReplicatedSettings;
 import dev.huck.example.clone.store.Shard;
+import dev.huck.example.clone.version.CommandVersionGate;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
@@ -23,7 +24,6 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Sharding;
 import dev.huck.raft.api.WriteContext;
-import dev.huck.raft.api.Arity;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -297,8 +297,11 @@ final class CloneSharding implements Sharding, MemorySharing {
         for (int i = (int) firstAdded; i < command.count(); i += 2) {
             added.put(command.string(i), command.bytes(i + 1));
         }
-        scripts.parts().updateParts(
-                removed, added, settings.scriptFlushes() != database.settings().scriptFlushes());
+        scripts.parts()
+                .updateParts(
+                        removed,
+                        added,
+                        settings.scriptFlushes() != database.settings().scriptFlushes());
         database.configure(context, settings);
         reply.integer(scripts.parts().partNames().hashCode() == hash ? 1 : 0);
     }

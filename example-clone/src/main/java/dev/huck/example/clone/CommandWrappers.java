@@ -11,12 +11,20 @@ import dev.huck.example.clone.store.Database;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ReadHandler;
 import dev.huck.raft.api.WriteHandler;
+
 /** Puts the checks and the bookkeeping that every command passes around its handler. */
 final class CommandWrappers {
     private CommandWrappers() {}
 
     /** Returns a builder that wraps each declared command. */
-    static CommandTable.Builder builder(Database database, CommandEffects effects, KeyEvictor eviction, WriteGrowthLimiter growth, ReadOnlyMode readOnly, StandbyCopy copy, ReplicationStream stream) {
+    static CommandTable.Builder builder(
+            Database database,
+            CommandEffects effects,
+            KeyEvictor eviction,
+            WriteGrowthLimiter growth,
+            ReadOnlyMode readOnly,
+            StandbyCopy copy,
+            ReplicationStream stream) {
         CommandTable.Builder table = CommandTable.builder().around(handler -> {
             WriteHandler notifying = database.notifications().around(effects.around(handler), KeyspaceEventNames::new);
             WriteHandler admitted = eviction.around(growth.around(notifying));

@@ -39,11 +39,17 @@ import dev.huck.example.clone.command.zset.SortedSetRangeCommands;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ReadyKeys;
 import dev.huck.raft.api.CommandTable;
+
 /** Declares the commands for keys and for each type of value. */
 final class DataTypeCommands {
     private DataTypeCommands() {}
 
-    static void declare(CommandTable.Builder table, Database database, ReadyKeys readyKeys, PopRedelivery redelivery, ScanCursors scanCursors) {
+    static void declare(
+            CommandTable.Builder table,
+            Database database,
+            ReadyKeys readyKeys,
+            PopRedelivery redelivery,
+            ScanCursors scanCursors) {
         new StringCommands(database).declare(table);
         new ConditionalDeleteCommands(database).declare(table);
         new SubstringCommands(database).declare(table);

@@ -2,7 +2,7 @@ package dev.huck.example.clone;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.example.clone.store.CommandVersionGate;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Command;
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;

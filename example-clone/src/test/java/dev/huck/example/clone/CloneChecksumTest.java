@@ -10,9 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.DatabaseContents;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.Snapshot;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.example.clone.command.script.ReplicatedScriptCache;
-import dev.huck.example.clone.store.CommandVersionGate;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.MemorySharing.Grant;
 import dev.huck.raft.api.Result;
@@ -108,7 +108,9 @@ class CloneShardingTest {
     void stateMachinesOfAProcessHoldOneCopyOfAScript() {
         String name = load(1);
         update();
-        assertSame(homeMachine.scripts().parts().part(name), shardMachine.scripts().parts().part(name));
+        assertSame(
+                homeMachine.scripts().parts().part(name),
+                shardMachine.scripts().parts().part(name));
     }
 
     @Test

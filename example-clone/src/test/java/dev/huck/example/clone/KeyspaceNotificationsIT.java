@@ -3,8 +3,8 @@ package dev.huck.example.clone;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.ReplicatedSettings;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.harness.ReferenceRedisServer;
 import dev.huck.harness.RequiredPrograms;
 import dev.huck.raft.api.Command;

@@ -1,12 +1,8 @@
 package dev.huck.example.clone;
 
-import dev.huck.raft.api.spi.ByteConnection;
-import dev.huck.raft.api.spi.ByteHandler;
-import java.util.function.Function;
-import dev.huck.raft.api.redis.RedisApplier;
-import dev.huck.common.StandaloneWriteContext;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.huck.common.StandaloneWriteContext;
 import dev.huck.harness.RecordedReply;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
@@ -23,6 +19,9 @@ import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
 import dev.huck.raft.api.command.KeySpec;
 import dev.huck.raft.api.internal.MissingArgumentException;
+import dev.huck.raft.api.redis.RedisApplier;
+import dev.huck.raft.api.spi.ByteConnection;
+import dev.huck.raft.api.spi.ByteHandler;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -37,6 +36,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -278,14 +278,14 @@ final class LogReplayer {
             return random;
         }
 
-    @Override
-    public void readHere(ReadHandler handler, Command command) {
-        read(handler, command);
-    }
+        @Override
+        public void readHere(ReadHandler handler, Command command) {
+            read(handler, command);
+        }
 
-    @Override
-    public void takeOver(Function<ByteConnection, ByteHandler> opener) {
-        throw new IllegalStateException("allowed only while a command is being routed");
-    }
+        @Override
+        public void takeOver(Function<ByteConnection, ByteHandler> opener) {
+            throw new IllegalStateException("allowed only while a command is being routed");
+        }
     }
 }

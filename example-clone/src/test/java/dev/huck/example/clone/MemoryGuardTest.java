@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.example.clone.command.memory.HeapSizeProposer;
-import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.ReplicatedSettings;
+import dev.huck.example.clone.version.CommandVersionGate;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.Arity;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

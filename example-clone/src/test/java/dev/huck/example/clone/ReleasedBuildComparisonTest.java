@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.example.clone.ReleasedCloneProcess.LogEntry;
-import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.StateChecksum;
@@ -98,7 +98,10 @@ class ReleasedBuildComparisonTest {
                     applied++;
                 }
             }
-            assertArrayEquals(restore(released.snapshot(), version).snapshot(), current.snapshot(), "seed " + seed + ", entries from " + from);
+            assertArrayEquals(
+                    restore(released.snapshot(), version).snapshot(),
+                    current.snapshot(),
+                    "seed " + seed + ", entries from " + from);
         }
         assertTrue(applied > REQUESTS / 3, "only " + applied + " entries");
         assertSnapshotContinuesLikeTheLog(released.snapshot(), machine, log.get(log.size() - 1), random);

@@ -1,9 +1,7 @@
 package dev.huck.example.clone;
 
-import java.util.stream.Stream;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import java.util.spi.ToolProvider;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.harness.RepositoryPaths;
 import dev.huck.raft.api.Machine;
@@ -17,6 +15,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.spi.ToolProvider;
+import java.util.stream.Stream;
 
 /**
  * The state machine of a released clone, in a process of its own because it loads Lua's native library. Requests and

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.example.clone.command.stream.StreamPieceCommand;
 import dev.huck.example.clone.rdb.DumpPayload;
-import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.ReplicatedSettings;
 import dev.huck.example.clone.store.ReplicationEffects;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.harness.ReferenceRedisServer;
 import dev.huck.harness.RequiredPrograms;
 import dev.huck.raft.api.Command;

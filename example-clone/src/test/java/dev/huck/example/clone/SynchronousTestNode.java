@@ -1,17 +1,8 @@
 package dev.huck.example.clone;
 
-import dev.huck.raft.api.redis.RedisHooks;
-import dev.huck.raft.api.spi.ByteConnection;
-import dev.huck.raft.api.spi.ByteHandler;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
-import dev.huck.raft.api.redis.RedisApplier;
-import dev.huck.raft.api.redis.RedisCaller;
-import dev.huck.raft.api.redis.RedisReadContext;
 import dev.huck.common.StandaloneWriteContext;
 import dev.huck.example.clone.command.support.NumericArguments;
-import dev.huck.example.clone.store.CommandVersionGate;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.harness.RecordedReply;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
@@ -24,9 +15,14 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Responder;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.SchemaAware;
-import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
 import dev.huck.raft.api.internal.MissingArgumentException;
+import dev.huck.raft.api.redis.RedisApplier;
+import dev.huck.raft.api.redis.RedisCaller;
+import dev.huck.raft.api.redis.RedisHooks;
+import dev.huck.raft.api.redis.RedisReadContext;
+import dev.huck.raft.api.spi.ByteConnection;
+import dev.huck.raft.api.spi.ByteHandler;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -41,7 +37,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -261,7 +260,9 @@ final class SynchronousTestNode implements TestCommandSender {
 
         RecordedReply ask(Command command) {
             RecordedReply reply = new RecordedReply();
-            if (command.name().equals("select") && command.count() == 1 && !RedisHooks.of(machine).takes(this, command)) {
+            if (command.name().equals("select")
+                    && command.count() == 1
+                    && !RedisHooks.of(machine).takes(this, command)) {
                 try {
                     database = NumericArguments.database(command, 0); // On a real node the transport handles SELECT.
                 } catch (CommandException e) {
@@ -300,20 +301,20 @@ final class SynchronousTestNode implements TestCommandSender {
             return append(entry.array());
         }
 
-    @Override
-    public boolean isAtShardPort() {
-        return false;
-    }
+        @Override
+        public boolean isAtShardPort() {
+            return false;
+        }
 
-    @Override
-    public CompletionStage<Result> info(List<String> sections) {
-        return CompletableFuture.completedFuture(new Result.Error("ERR INFO needs a client's connection"));
-    }
+        @Override
+        public CompletionStage<Result> info(List<String> sections) {
+            return CompletableFuture.completedFuture(new Result.Error("ERR INFO needs a client's connection"));
+        }
 
-    @Override
-    public boolean holds(long bytes) {
-        return true;
-    }
+        @Override
+        public boolean holds(long bytes) {
+            return true;
+        }
     }
 
     /**
@@ -352,23 +353,23 @@ final class SynchronousTestNode implements TestCommandSender {
             proposed.add(write);
         }
 
-    @Override
-    public long appliedNanos() {
-        return nanos();
-    }
+        @Override
+        public long appliedNanos() {
+            return nanos();
+        }
 
-    @Override
-    public long leadNanos() {
-        return 0;
-    }
+        @Override
+        public long leadNanos() {
+            return 0;
+        }
 
-    @Override
-    public void countLookup(boolean isHit) {}
+        @Override
+        public void countLookup(boolean isHit) {}
 
-    @Override
-    public boolean isNoTouch() {
-        return false;
-    }
+        @Override
+        public boolean isNoTouch() {
+            return false;
+        }
     }
 
     private final class CommandPass extends StandaloneWriteContext implements RedisApplier {
@@ -558,14 +559,14 @@ final class SynchronousTestNode implements TestCommandSender {
             return random;
         }
 
-    @Override
-    public void readHere(ReadHandler handler, Command command) {
-        read(handler, command);
-    }
+        @Override
+        public void readHere(ReadHandler handler, Command command) {
+            read(handler, command);
+        }
 
-    @Override
-    public void takeOver(Function<ByteConnection, ByteHandler> opener) {
-        throw new IllegalStateException("allowed only while a command is being routed");
-    }
+        @Override
+        public void takeOver(Function<ByteConnection, ByteHandler> opener) {
+            throw new IllegalStateException("allowed only while a command is being routed");
+        }
     }
 }

@@ -1,14 +1,14 @@
 package dev.huck.guide;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import dev.huck.raft.api.HuckException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.json.Machines;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.Node;
@@ -71,7 +71,8 @@ class MeasuredBankTest {
     void wrapperThatHidesItsMachineIsRefused(@TempDir Path folder) {
         HuckException refused = assertThrows(
                 HuckException.StartFailed.class,
-                () -> Node.open(folder, "127.0.0.1:0", () -> new MinimalWrapper(Machines.of(Bell.class, new CountingBell()))));
+                () -> Node.open(
+                        folder, "127.0.0.1:0", () -> new MinimalWrapper(Machines.of(Bell.class, new CountingBell()))));
         assertTrue(refused.getMessage().contains("extend ForwardingMachine"), refused.getMessage());
     }
 }

@@ -1,5 +1,6 @@
 package dev.huck.guide;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -7,11 +8,19 @@ import dev.huck.json.CallContext;
 import dev.huck.json.Machines;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Node;
+import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Write;
+import dev.huck.raft.api.admin.MembershipChange;
+import dev.huck.raft.api.admin.NodeEvent;
+import dev.huck.raft.api.admin.Role;
+import dev.huck.raft.api.admin.Voting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Queue;
 import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,5 +70,43 @@ class SeatsTest {
             }
             assertFalse(seats.hold(1, Duration.ofHours(1)));
         }
+    }
+
+    private static Node join(Path folder, String member, Queue<NodeEvent> events) {
+        Options options = Options.builder()
+                .directory(folder)
+                .address("127.0.0.1:0")
+                .join(member)
+                .listener(events::add)
+                .build();
+        return Node.open(options, () -> Machines.of(Seats.class, new Hall()));
+    }
+
+    @Test
+    @Timeout(60)
+    void joinedNodeTakesOverAndDemotesTheFirst(@TempDir Path one, @TempDir Path two) throws InterruptedException {
+        BlockingQueue<NodeEvent> events = new LinkedBlockingQueue<>();
+        try (Node first = Node.open(one, "127.0.0.1:0", () -> Machines.of(Seats.class, new Hall()));
+                Node second = join(two, first.address(), events)) {
+            while (voters(first) < 2) {
+                Thread.sleep(10);
+            }
+
+            first.transferLeadership(second.address()).toCompletableFuture().join();
+            MembershipChange change =
+                    MembershipChange.builder().demote(first.address()).build();
+            second.changeMembers(change).toCompletableFuture().join();
+
+            while (!(events.take() instanceof NodeEvent.RoleChanged changed && changed.role() == Role.LEADER)) {
+                // The earlier events are those of the join.
+            }
+            assertEquals(1, voters(second));
+        }
+    }
+
+    private static long voters(Node node) {
+        return node.status().members().stream()
+                .filter(member -> member.voting() == Voting.VOTER)
+                .count();
     }
 }

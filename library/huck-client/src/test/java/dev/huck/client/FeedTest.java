@@ -174,8 +174,7 @@ class FeedTest {
 
     @Test
     void badArgumentsAndMissingRightsAreRefused() throws InterruptedException {
-        cluster = TestCluster.of(1, NumberEmitter::machine)
-                .start();
+        cluster = TestCluster.of(1, NumberEmitter::machine).start();
         Feed<byte[]> feed = cluster.client().feed();
         assertRefused("a position is", () -> feed.read(-1, 1, Duration.ZERO));
         assertRefused("at least 1", () -> feed.read(0, 0, Duration.ZERO));

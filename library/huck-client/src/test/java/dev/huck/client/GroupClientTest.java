@@ -1,6 +1,5 @@
 package dev.huck.client;
 
-import dev.huck.raft.api.Node;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -13,6 +12,7 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.ExactlyOnceClient;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Read;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Write;

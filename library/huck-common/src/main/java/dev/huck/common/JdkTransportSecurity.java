@@ -2,6 +2,7 @@ package dev.huck.common;
 
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.spi.TransportSecurity;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -19,7 +20,6 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import dev.huck.raft.api.spi.TransportSecurity;
 
 /** Proves the peer secret by an HMAC, and reads the TLS files for each connection. Thread-safe. */
 public final class JdkTransportSecurity implements TransportSecurity {

@@ -1,12 +1,13 @@
 package dev.huck.common;
 
-import java.util.ArrayList;
 import dev.huck.raft.api.HuckException;
-import java.util.List;
 import dev.huck.raft.api.Machine;
-import org.jspecify.annotations.Nullable;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Refuses a wrapper that hides the state machine inside it. The node would not find that machine's optional interfaces, and so would
  * skip its checks, its timers or its store without a sign.

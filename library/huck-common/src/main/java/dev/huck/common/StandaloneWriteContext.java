@@ -2,12 +2,12 @@ package dev.huck.common;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.redis.RedisWriteContext;
 import java.time.Duration;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-import dev.huck.raft.api.Reply;
 import java.util.function.Supplier;
-import dev.huck.raft.api.redis.RedisWriteContext;
+import org.jspecify.annotations.Nullable;
 
 /** The context of a write that runs outside of a node, as in a test. Nothing blocks, and nobody subscribes. */
 public abstract class StandaloneWriteContext implements RedisWriteContext {

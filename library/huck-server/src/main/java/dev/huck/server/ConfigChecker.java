@@ -1,6 +1,5 @@
 package dev.huck.server;
 
-import dev.huck.raft.api.Node;
 import dev.huck.common.HostPort;
 import dev.huck.common.KeyStoreFile;
 import dev.huck.common.PathNames;
@@ -8,6 +7,7 @@ import dev.huck.common.Pem;
 import dev.huck.common.TlsFiles;
 import dev.huck.common.TransportCheck;
 import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.BackupStore;
 import java.io.IOException;

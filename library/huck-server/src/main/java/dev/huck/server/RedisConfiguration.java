@@ -1,7 +1,5 @@
 package dev.huck.server;
 
-import dev.huck.raft.api.Node;
-import dev.huck.raft.api.redis.RedisHooks;
 import dev.huck.common.Exposure;
 import dev.huck.common.HostPort;
 import dev.huck.common.PathNames;
@@ -9,8 +7,10 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.internal.LocalPaths;
+import dev.huck.raft.api.redis.RedisHooks;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -271,7 +271,8 @@ final class RedisConfiguration {
         Machine machine = machines.get();
         take("databases", line -> {
             if (number(line) > RedisHooks.of(machine).databases()) {
-                throw line.invalid("this server has " + RedisHooks.of(machine).databases() + "; use prefixes in the keys for more");
+                throw line.invalid("this server has " + RedisHooks.of(machine).databases()
+                        + "; use prefixes in the keys for more");
             }
             ignored.add(line.name());
         });

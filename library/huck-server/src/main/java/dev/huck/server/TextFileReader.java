@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 
-/** Reads text files that settings name, tolerating the encodings that editors produce. */
+/** Reads text files that settings name: UTF-8, or UTF-16 with a byte order mark. */
 final class TextFileReader {
     private TextFileReader() {}
 
@@ -52,17 +52,15 @@ final class TextFileReader {
             throw new UsageException(file.value() + ":" + (text + "|").lines().count()
                     + ": this line is not valid UTF-8; save the file as UTF-8");
         }
+        if (text.chars().anyMatch(c -> c == 0)) {
+            throw file.invalid("it has zero bytes, like UTF-16 without a byte order mark; save the file as UTF-8");
+        }
         return text.toString().startsWith("\uFEFF") ? text.toString().substring(1) : text.toString();
     }
 
-    /** Detects UTF-16 by its byte order mark or by a zero byte in the first character; otherwise assumes UTF-8. */
+    /** UTF-16 needs its byte order mark, from which the decoder takes the byte order. */
     private static Charset charset(byte[] bytes) {
-        int first = bytes.length < 2 ? 0 : (bytes[0] & 0xff) << 8 | (bytes[1] & 0xff);
-        if (first == 0xfeff || (first > 0 && first < 0x100)) {
-            return StandardCharsets.UTF_16BE;
-        }
-        return first == 0xfffe || (first > 0 && (first & 0xff) == 0)
-                ? StandardCharsets.UTF_16LE
-                : StandardCharsets.UTF_8;
+        int first = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
+        return first == 0xfeff || first == 0xfffe ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
     }
 }

@@ -60,9 +60,7 @@ final class RandomConfigFile {
         text = String.join(end, lines) + (random.nextBoolean() ? end : "");
         charset = any(
                 StandardCharsets.UTF_8, StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE);
-        // Without a byte order mark, UTF-16 is detected from the first character, which must be ASCII.
-        boolean plain = !text.isEmpty() && text.charAt(0) < 128;
-        mark = random.nextBoolean() || (!charset.equals(StandardCharsets.UTF_8) && !plain) ? "\ufeff" : "";
+        mark = random.nextBoolean() || !charset.equals(StandardCharsets.UTF_8) ? "\ufeff" : "";
     }
 
     /** Returns a random value, which is usually not valid for any setting. */

@@ -1,27 +1,26 @@
 package dev.huck.server;
 
-import dev.huck.raft.api.ClusterHealth;
-import dev.huck.raft.api.GroupEvent;
-import dev.huck.raft.api.Groups;
-import dev.huck.raft.api.Health;
-import dev.huck.raft.api.admin.MemberReport;
-import dev.huck.raft.api.Metric;
-import java.util.Optional;
-import dev.huck.raft.api.admin.PastEvent;
-import dev.huck.raft.api.ProblemEvent;
-import dev.huck.raft.api.admin.Role;
-import dev.huck.raft.api.admin.VersionStatus;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Client;
+import dev.huck.raft.api.ClusterHealth;
+import dev.huck.raft.api.GroupEvent;
+import dev.huck.raft.api.Groups;
+import dev.huck.raft.api.Health;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.LeaderTask;
+import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.ProblemEvent;
+import dev.huck.raft.api.admin.MemberReport;
 import dev.huck.raft.api.admin.MembershipChange;
 import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.PastEvent;
+import dev.huck.raft.api.admin.Role;
+import dev.huck.raft.api.admin.VersionStatus;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -31,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
@@ -296,72 +296,74 @@ class ServerRunnerTest {
             throw new UnsupportedOperationException();
         }
 
-    @Override
-    public Groups groups() {
-        throw new UnsupportedOperationException("this engine has only one group");
-    }
+        @Override
+        public Groups groups() {
+            throw new UnsupportedOperationException("this engine has only one group");
+        }
 
-    @Override
-    public List<Metric> measurements() {
-        return List.of();
-    }
+        @Override
+        public List<Metric> measurements() {
+            return List.of();
+        }
 
-    @Override
-    public CompletionStage<List<Metric>> machineMeasurements() {
-        return CompletableFuture.completedFuture(List.of());
-    }
+        @Override
+        public CompletionStage<List<Metric>> machineMeasurements() {
+            return CompletableFuture.completedFuture(List.of());
+        }
 
-    @Override
-    public CompletionStage<ClusterHealth> clusterHealth() {
-        return CompletableFuture.failedFuture(
-                new HuckException.Rejected("ERR this engine does not report the cluster's health"));
-    }
+        @Override
+        public CompletionStage<ClusterHealth> clusterHealth() {
+            return CompletableFuture.failedFuture(
+                    new HuckException.Rejected("ERR this engine does not report the cluster's health"));
+        }
 
-    @Override
-    public CompletionStage<VersionStatus> raiseVersion() {
-        return CompletableFuture.failedFuture(new HuckException.Rejected("ERR this engine can't hold the version"));
-    }
+        @Override
+        public CompletionStage<VersionStatus> raiseVersion() {
+            return CompletableFuture.failedFuture(new HuckException.Rejected("ERR this engine can't hold the version"));
+        }
 
-    @Override
-    public Health health() {
-        NodeStatus status = status();
-        return new Health(List.of(
-                new Health.Check(
-                        "node", status.role() != Role.SHUTDOWN, status.role() == Role.SHUTDOWN ? "stopped" : "runs"),
-                new Health.Check(
-                        Health.LEADER,
-                        status.leader().isPresent(),
-                        status.leader().orElse("none is known"))));
-    }
+        @Override
+        public Health health() {
+            NodeStatus status = status();
+            return new Health(List.of(
+                    new Health.Check(
+                            "node",
+                            status.role() != Role.SHUTDOWN,
+                            status.role() == Role.SHUTDOWN ? "stopped" : "runs"),
+                    new Health.Check(
+                            Health.LEADER,
+                            status.leader().isPresent(),
+                            status.leader().orElse("none is known"))));
+        }
 
-    @Override
-    public CompletionStage<Optional<MemberReport>> report(String address) {
-        return CompletableFuture.completedFuture(Optional.empty());
-    }
+        @Override
+        public CompletionStage<Optional<MemberReport>> report(String address) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
 
-    @Override
-    public List<PastEvent> pastEvents() {
-        return List.of();
-    }
+        @Override
+        public List<PastEvent> pastEvents() {
+            return List.of();
+        }
 
-    @Override
-    public List<GroupEvent> pastGroupEvents() {
-        return List.of();
-    }
+        @Override
+        public List<GroupEvent> pastGroupEvents() {
+            return List.of();
+        }
 
-    @Override
-    public List<ProblemEvent> pastProblemEvents() {
-        return List.of();
-    }
+        @Override
+        public List<ProblemEvent> pastProblemEvents() {
+            return List.of();
+        }
 
-    @Override
-    public Runnable listen(String channel, MessageListener listener) {
-        throw new UnsupportedOperationException("this engine does not pass messages on inside the process");
-    }
+        @Override
+        public Runnable listen(String channel, MessageListener listener) {
+            throw new UnsupportedOperationException("this engine does not pass messages on inside the process");
+        }
 
-    @Override
-    public Runnable whileLeader(LeaderTask task) {
-        throw new UnsupportedOperationException("this engine does not run leader tasks");
-    }
+        @Override
+        public Runnable whileLeader(LeaderTask task) {
+            throw new UnsupportedOperationException("this engine does not run leader tasks");
+        }
     }
 }

@@ -1,6 +1,5 @@
 package dev.huck.json;
 
-import dev.huck.raft.api.redis.RedisApplier;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
@@ -8,6 +7,7 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.redis.RedisApplier;
 import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;

@@ -2,12 +2,12 @@ package dev.huck.json;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.Arity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

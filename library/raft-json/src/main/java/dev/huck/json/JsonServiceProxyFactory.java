@@ -3,6 +3,7 @@ package dev.huck.json;
 import com.fasterxml.jackson.core.JsonParser;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.internal.SessionPipeline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
@@ -19,9 +20,10 @@ public final class JsonServiceProxyFactory implements Client.ProxyFactory {
     @Override
     public <T> T create(Class<T> service, Client client, Duration timeout) {
         ServiceInterface methods = ServiceInterface.of(service);
-        SessionPipeline pipeline =
-                new SessionPipeline(client, timeout, description -> InterfaceDescription.check(service, description));
-        return service.cast(new ServiceInvocationHandler(service, methods, pipeline, CallOptions.NONE).newProxy());
+        SessionPipeline<Result> pipeline = ServiceCall.newPipeline(
+                client, timeout, description -> InterfaceDescription.check(service, description));
+        return service.cast(
+                new ServiceInvocationHandler(service, methods, client, pipeline, CallOptions.NONE).newProxy());
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.huck.json;
 
 import dev.huck.common.RewordedException;
 import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -10,7 +11,6 @@ import dev.huck.raft.api.ReadHandler;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
-import dev.huck.raft.api.Arity;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,9 @@
 package dev.huck.json;
 
+import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.internal.SessionPipeline;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -21,23 +23,30 @@ final class ServiceInvocationHandler implements InvocationHandler {
 
     /** A node that knows the command checks only the permission for the write in it. */
     private static final Pattern UNKNOWN_KEYED_COMMAND = Pattern.compile(
-            "(ERR unknown command|NOPERM .* to run the) '" + Pattern.quote(PendingCall.KEYED_COMMAND) + "'");
+            "(ERR unknown command|NOPERM .* to run the) '" + Pattern.quote(ServiceCall.KEYED_COMMAND) + "'");
 
     private final Class<?> type;
     private final ServiceInterface service;
-    private final SessionPipeline pipeline;
+    private final Client client;
+    private final SessionPipeline<Result> pipeline;
     private final CallOptions options;
 
-    ServiceInvocationHandler(Class<?> type, ServiceInterface service, SessionPipeline pipeline, CallOptions options) {
+    ServiceInvocationHandler(
+            Class<?> type,
+            ServiceInterface service,
+            Client client,
+            SessionPipeline<Result> pipeline,
+            CallOptions options) {
         this.type = type;
         this.service = service;
+        this.client = client;
         this.pipeline = pipeline;
         this.options = options;
     }
 
     /** Returns the handler of a view, which shares this handler's pipeline. */
     ServiceInvocationHandler with(UnaryOperator<CallOptions> change) {
-        return new ServiceInvocationHandler(type, service, pipeline, change.apply(options));
+        return new ServiceInvocationHandler(type, service, client, pipeline, change.apply(options));
     }
 
     Object newProxy() {
@@ -61,11 +70,11 @@ final class ServiceInvocationHandler implements InvocationHandler {
         Command command = remote.toCommand(arguments);
         ObservedCall observed =
                 observer == null ? null : new ObservedCall(observer.onStart(type, remote.javaName(), remote.isWrite()));
-        PendingCall call = new PendingCall(command, remote.isWrite(), options, observed);
+        ServiceCall call = new ServiceCall(client, command, remote.isWrite(), options, observed);
         return remote.isAsynchronous() ? submit(remote, call) : execute(remote, call);
     }
 
-    private @Nullable Object execute(ServiceMethod remote, PendingCall call) throws Throwable {
+    private @Nullable Object execute(ServiceMethod remote, ServiceCall call) throws Throwable {
         Throwable failure = null;
         try {
             return remote.fromResult(withAdvice(remote, pipeline.execute(call)));
@@ -79,7 +88,7 @@ final class ServiceInvocationHandler implements InvocationHandler {
         }
     }
 
-    private CompletableFuture<@Nullable Object> submit(ServiceMethod remote, PendingCall call) {
+    private CompletableFuture<@Nullable Object> submit(ServiceMethod remote, ServiceCall call) {
         CompletableFuture<@Nullable Object> outcome = pipeline.submit(call).<@Nullable Object>thenApply(result -> {
             try {
                 return remote.fromResult(withAdvice(remote, result));

@@ -1,39 +1,34 @@
 package dev.huck.json;
 
-import dev.huck.raft.api.CommandSpec;
-import dev.huck.common.MachineWrappers;
-import java.util.Map;
-import dev.huck.raft.api.MemoryAccount;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import dev.huck.common.MachineWrappers;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.DroppedTickHandler;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.MemoryAccount;
 import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.RecreationAware;
 import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.TimeCorrection;
-import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
 import java.io.IOException;
 import java.lang.reflect.AnnotatedElement;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A typed service as a state machine. Subclasses save the state. */
 abstract class ServiceMachine
-        implements Machine,
-                SchemaAware,
-                DroppedTickHandler,
-                TimeCorrection.Handler,
-                MemoryAccount {
+        implements Machine, SchemaAware, DroppedTickHandler, TimeCorrection.Handler, MemoryAccount {
     final ServiceExecutor executor;
 
     private final ServiceInterface service;

@@ -1,11 +1,11 @@
 package dev.huck.json;
 
-import dev.huck.raft.api.SchemaAware;
 import com.fasterxml.jackson.databind.JavaType;
 import dev.huck.json.TimerQueue.Timer;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.StateChecksum;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;

@@ -1,10 +1,10 @@
 package dev.huck.json;
 
 import dev.huck.common.StandaloneWriteContext;
-import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.SchemaAware;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationHandler;

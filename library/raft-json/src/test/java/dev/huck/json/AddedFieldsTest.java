@@ -14,7 +14,6 @@ import dev.huck.raft.api.Read;
 import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.Since;
 import dev.huck.raft.api.StateChecksum;
-import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.Write;
 import dev.huck.raft.testkit.cluster.TestCluster;

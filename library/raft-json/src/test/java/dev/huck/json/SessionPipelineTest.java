@@ -12,6 +12,7 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.internal.SessionPipeline;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -32,7 +33,8 @@ class SessionPipelineTest {
     private record Attempt(String words, CompletableFuture<Answer> answer) {}
 
     private final BlockingQueue<Attempt> attempts = new LinkedBlockingQueue<>();
-    private SessionPipeline pipeline = new SessionPipeline(new ScriptedClient(), Duration.ofDays(1), description -> {});
+    private SessionPipeline<Result> pipeline =
+            ServiceCall.newPipeline(new ScriptedClient(), Duration.ofDays(1), description -> {});
 
     private final class ScriptedClient implements Client {
         @Override
@@ -76,8 +78,8 @@ class SessionPipelineTest {
         answer(expected, new Result.Error(error));
     }
 
-    private static PendingCall call(String name, boolean isWrite) {
-        return new PendingCall(Command.of(name), isWrite, CallOptions.NONE, null);
+    private ServiceCall call(String name, boolean isWrite) {
+        return new ServiceCall(new ScriptedClient(), Command.of(name), isWrite, CallOptions.NONE, null);
     }
 
     private CompletableFuture<Result> write(String name) {
@@ -136,7 +138,7 @@ class SessionPipelineTest {
 
     @Test
     void timeoutSaysWhetherTheWriteMayBeExecutedAndLaterWritesSkipItsNumber() throws InterruptedException {
-        pipeline = new SessionPipeline(new ScriptedClient(), Duration.ofMillis(500), description -> {});
+        pipeline = ServiceCall.newPipeline(new ScriptedClient(), Duration.ofMillis(500), description -> {});
         assertFails(HuckException.Busy.class, write("unsent"));
         answer("OPEN", 7);
 
@@ -155,7 +157,7 @@ class SessionPipelineTest {
 
     @Test
     void readThatTimesOutIsNotReportedAsPossiblyExecuted() throws InterruptedException {
-        pipeline = new SessionPipeline(new ScriptedClient(), Duration.ofSeconds(1), description -> {});
+        pipeline = ServiceCall.newPipeline(new ScriptedClient(), Duration.ofSeconds(1), description -> {});
         CompletableFuture<Result> read = pipeline.submit(call("get", false));
         answer("get", "UNKNOWN no quorum: the command may have been executed");
         Throwable failure = assertThrows(CompletionException.class, read::join).getCause();
@@ -183,7 +185,7 @@ class SessionPipelineTest {
     @Test
     void interfaceIsCheckedAgainOnlyAfterTheEndOfTheSessionOrARefusal() throws InterruptedException {
         AtomicInteger checks = new AtomicInteger();
-        pipeline = new SessionPipeline(new ScriptedClient(), Duration.ofDays(1), description -> {
+        pipeline = ServiceCall.newPipeline(new ScriptedClient(), Duration.ofDays(1), description -> {
             if (checks.incrementAndGet() == 2) {
                 throw new IllegalStateException("another service");
             }

@@ -209,9 +209,7 @@ class WrappedServiceTest {
                 () -> new Forwarding(replaying(payments(true))) {
                     @Override
                     public <T> Optional<T> capability(Class<T> type) {
-                        return type == SchemaAware.class
-                                ? Optional.empty()
-                                : super.capability(type);
+                        return type == SchemaAware.class ? Optional.empty() : super.capability(type);
                     }
                 },
                 false);

@@ -1,6 +1,6 @@
 package dev.huck.log.chronicle;
 
-import dev.huck.raft.api.spi.BootId;
+import dev.huck.raft.api.internal.BootId;
 import dev.huck.raft.api.spi.LogPosition;
 import java.io.Closeable;
 import java.io.IOException;

@@ -10,7 +10,7 @@ import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.spi.CorruptLogException;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.testkit.log.BadSector;
+import dev.huck.raft.testkit.log.disk.BadSector;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.testkit.log.KilledWriter;
-import dev.huck.raft.testkit.log.SmallDisk;
+import dev.huck.raft.testkit.log.disk.SmallDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

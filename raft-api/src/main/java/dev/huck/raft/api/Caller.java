@@ -69,7 +69,8 @@ public interface Caller {
      * @param command the command
      * @return the error message; null if the client may run the command
      */
-    @Nullable String refusal(Command command);
+    @Nullable
+    String refusal(Command command);
 
     /**
      * The name of the client's user, if that user's permissions are restricted. Use it for a command whose nested
@@ -82,7 +83,8 @@ public interface Caller {
      *
      * @return the text, with one character for each of its bytes; null if the client has all permissions
      */
-    @Nullable String limitedUser();
+    @Nullable
+    String limitedUser();
 
     /**
      * Whether the client's user may read and write all keys. The node checks only the keys that a command names, so a

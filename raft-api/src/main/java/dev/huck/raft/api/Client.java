@@ -1,8 +1,8 @@
 package dev.huck.raft.api;
 
-import java.util.function.Function;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * A client in the same process as the node. It behaves like one connection: commands take effect in the order in which

@@ -341,7 +341,8 @@ public final class Command {
 
     private int boundsIndex(int argument) {
         if (argument >= count()) {
-            throw new MissingArgumentException(CommandException.wrongNumberOfArguments(this).getMessage());
+            throw new MissingArgumentException(
+                    CommandException.wrongNumberOfArguments(this).getMessage());
         }
         return 2 * argument + 2;
     }

@@ -132,7 +132,20 @@ public record CommandSpec(
         String[] words = syntax.strip().split("\\s+", 2);
         String[] arguments = words.length == 1 ? new String[0] : new String[] {words[1]};
         CommandSpec spec = of(words[0], Arity.atLeast(0)).help("", arguments);
-        return new CommandSpec(spec.name, Arity.of(spec.syntax()), Set.of(), 0, 0, 0, "", spec.arguments, "", Set.of(), List.of(), null, null);
+        return new CommandSpec(
+                spec.name,
+                Arity.of(spec.syntax()),
+                Set.of(),
+                0,
+                0,
+                0,
+                "",
+                spec.arguments,
+                "",
+                Set.of(),
+                List.of(),
+                null,
+                null);
     }
 
     private static boolean bracketsMatch(String syntax) {

@@ -1,11 +1,11 @@
 package dev.huck.raft.api;
 
-import java.util.function.BiConsumer;
 import dev.huck.raft.api.CommandTips.TransactionRole;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;

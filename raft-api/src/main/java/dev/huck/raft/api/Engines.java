@@ -1,9 +1,9 @@
 package dev.huck.raft.api;
 
+import dev.huck.raft.api.internal.ProviderLoader;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.nio.file.Path;
-import dev.huck.raft.api.internal.ProviderLoader;
 
 /** Finds and chooses engines. */
 final class Engines {
@@ -18,9 +18,14 @@ final class Engines {
         return found.stream()
                 .filter(engine -> wanted.isEmpty() || engine.name().equals(wanted))
                 .min(Comparator.<Node.Engine, Boolean>comparing(engine -> !engine.existsIn(directory))
-                        .thenComparing(engine -> !ProviderLoader.defaults(Node.Engine.class).contains(engine.name()))
+                        .thenComparing(engine ->
+                                !ProviderLoader.defaults(Node.Engine.class).contains(engine.name()))
                         .thenComparing(Node.Engine::name))
                 .orElseThrow(() -> new HuckException.StartFailed(
-                        ProviderLoader.missing(Node.Engine.class, wanted, found.stream().map(Node.Engine::name).toList()), null));
+                        ProviderLoader.missing(
+                                Node.Engine.class,
+                                wanted,
+                                found.stream().map(Node.Engine::name).toList()),
+                        null));
     }
 }

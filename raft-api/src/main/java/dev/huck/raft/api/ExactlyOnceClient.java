@@ -1,16 +1,21 @@
 package dev.huck.raft.api;
 
 import dev.huck.raft.api.Answer.Outcome;
-import dev.huck.raft.api.internal.ReservedErrors;
+import dev.huck.raft.api.internal.Attempt;
+import dev.huck.raft.api.internal.PendingCall;
+import dev.huck.raft.api.internal.SessionPipeline;
 import dev.huck.raft.api.internal.Timeouts;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Results.</b> As with {@link Client}, errors are returned, not thrown. After the timeout the result is the last
  * refusal ({@code TRY}, {@code CLUSTERDOWN}, {@code BUSY}, …) if no attempt was executed, or {@code UNKNOWN …} if an
  * attempt may have been executed. A command that returned {@code UNKNOWN} never takes effect after a later command of
- * this client, because the client closes that command's session first. {@link #ask} also tells these errors from a state
+ * this client, because that command acknowledges its sequence number. {@link #ask} also tells these errors from a state
  * machine's errors with the same codes.
  *
  * <p><b>Limits.</b> A session ends when it is not used for {@link Options#sessionExpiry}, or when it is evicted because
@@ -35,27 +40,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ExactlyOnceClient implements AutoCloseable {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
-    private static final long MAX_ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final long MIN_BACKOFF_MILLIS = 5;
-    private static final long MAX_BACKOFF_MILLIS = 200;
-    private static final Answer NO_REPLY = new Answer(new Result.Error("UNKNOWN no reply"), Outcome.UNKNOWN);
     private static final Answer NOT_SENT = new Answer(
             new Result.Error("BUSY another command of this client is in progress; this command was not executed"),
             Outcome.REFUSED);
 
     private final ReentrantLock sendLock = new ReentrantLock();
-    private final Nodes nodes;
-    private final Duration timeout;
-    private @Nullable Client client;
-    private Optional<String> leader = Optional.empty();
-    private long session;
-    /**
-     * A session to close before a new session is opened, because a command with an unknown outcome may still be pending
-     * in it.
-     */
-    private long sessionToClose;
+    private final long timeoutNanos;
+    private final NodeAttempts attempts;
+    private final SessionPipeline<Result> pipeline;
+    /** The pipeline's timer and pauses, which the waiting caller runs. So all attempts are made on the caller's thread. */
+    private final Queue<DelayedTask> delayed = new PriorityQueue<>((a, b) -> Long.signum(a.dueAt - b.dueAt));
 
-    private long sequenceNumber;
+    private record DelayedTask(long dueAt, Runnable task) {}
 
     /** Connects to the nodes of a cluster. */
     @FunctionalInterface
@@ -100,8 +96,13 @@ public final class ExactlyOnceClient implements AutoCloseable {
      * @param timeout how long a command may take, including its retries and the wait for other threads' commands
      */
     public ExactlyOnceClient(Nodes nodes, Duration timeout) {
-        this.nodes = nodes;
-        this.timeout = timeout;
+        timeoutNanos = Timeouts.nanos(timeout);
+        attempts = new NodeAttempts(nodes);
+        pipeline = new SessionPipeline<>(
+                () -> attempt(Command.of("RAFT", "SESSION", "OPEN")),
+                (nanos, task) -> delayed.add(new DelayedTask(System.nanoTime() + nanos, task)),
+                timeout,
+                null);
     }
 
     /**
@@ -132,7 +133,7 @@ public final class ExactlyOnceClient implements AutoCloseable {
      * @return the answer
      */
     public Answer ask(Command command) {
-        long deadline = System.nanoTime() + Timeouts.nanos(timeout);
+        long deadline = System.nanoTime() + timeoutNanos;
         try {
             if (!sendLock.tryLock() && !sendLock.tryLock(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
                 return NOT_SENT;
@@ -142,9 +143,70 @@ public final class ExactlyOnceClient implements AutoCloseable {
             return NOT_SENT;
         }
         try {
-            return new RetryLoop(deadline).send(command);
+            return execute(command, deadline);
         } finally {
             sendLock.unlock();
+        }
+    }
+
+    private Answer execute(Command command, long deadline) {
+        attempts.begin(deadline);
+        BlockingCall call = new BlockingCall(command, timeoutNanos - (deadline - System.nanoTime()));
+        CompletableFuture<Result> result = pipeline.submit(call);
+        while (!result.isDone()) {
+            DelayedTask next = delayed.remove(); // The pipeline's timer runs while a call is pending.
+            try {
+                TimeUnit.NANOSECONDS.sleep(next.dueAt - System.nanoTime());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt(); // The next attempt makes the pipeline give up.
+            }
+            next.task.run();
+        }
+        attempts.throwIfDeadlocked();
+        if (!result.isCompletedExceptionally()) {
+            return new Answer(result.join(), Outcome.ANSWERED);
+        }
+        return call.unknown == null ? new Answer(attempts.refusal(), Outcome.REFUSED) : Answer.of(call.unknown);
+    }
+
+    private CompletionStage<Attempt<Result>> attempt(Command command) {
+        return CompletableFuture.completedFuture(attempts.ask(command));
+    }
+
+    private final class BlockingCall extends PendingCall<Result> {
+        private final Command command;
+        private final long waitedNanos;
+        /** The result if the call was given up after it may have been executed. */
+        private Result.@Nullable Error unknown;
+
+        BlockingCall(Command command, long waitedNanos) {
+            super(true);
+            this.command = command;
+            this.waitedNanos = waitedNanos;
+        }
+
+        @Override
+        protected CompletionStage<Attempt<Result>> send(List<Object> tag) {
+            List<Object> words = new ArrayList<>(tag);
+            words.add(command.typedName());
+            for (int i = 0; i < command.count(); i++) {
+                words.add(command.bytes(i));
+            }
+            return attempt(Command.of("RAFT", words.toArray()));
+        }
+
+        @Override
+        protected long waitedNanos() {
+            return waitedNanos;
+        }
+
+        @Override
+        protected RuntimeException failure(boolean isUnknown, String reason) {
+            if (isUnknown) {
+                String why = reason.equals(SessionPipeline.SESSION_ENDED) ? reason : "no reply in time";
+                unknown = new Result.Error("UNKNOWN " + why + ": the command may have been executed once");
+            }
+            return new CancellationException(reason);
         }
     }
 
@@ -153,205 +215,9 @@ public final class ExactlyOnceClient implements AutoCloseable {
     public void close() {
         sendLock.lock();
         try {
-            if (session != 0 && client != null) {
-                new RetryLoop(System.nanoTime() + TimeUnit.SECONDS.toNanos(1))
-                        .attempt(Command.of("RAFT", "SESSION", "CLOSE", session));
-            }
-            session = 0;
-            disconnect();
+            attempts.close(pipeline.takeSession());
         } finally {
             sendLock.unlock();
         }
-    }
-
-    private void disconnect() {
-        Client open = client;
-        client = null;
-        if (open != null) {
-            open.close();
-        }
-    }
-
-    /** Sends one command and retries it until it is answered or its deadline passes. */
-    private final class RetryLoop {
-        private final long deadline;
-        private long pause = MIN_BACKOFF_MILLIS;
-        private Result.Error refusal =
-                new Result.Error("CLUSTERDOWN no node could be reached; the command was not executed");
-        /** Whether an earlier attempt may have been executed. */
-        private boolean unknown;
-
-        private boolean interrupted;
-        private boolean isGroupMissing;
-
-        RetryLoop(long deadline) {
-            this.deadline = deadline;
-        }
-
-        Answer send(Command command) {
-            Command tagged = null;
-            while (!interrupted && !isGroupMissing && System.nanoTime() - deadline < 0) {
-                if (session == 0) {
-                    // A session is opened only before the first attempt, or if no attempt can have been executed.
-                    tagged = null;
-                    open();
-                    continue;
-                }
-                if (tagged == null) {
-                    sequenceNumber++;
-                    tagged = tagged(command);
-                }
-                Answer answer = attempt(tagged);
-                if (answer.outcome() == Outcome.UNKNOWN) {
-                    unknown = true;
-                } else if (answer.outcome() == Outcome.ANSWERED) {
-                    return answer;
-                } else if (isSessionEnded(answer)) {
-                    session = 0;
-                    if (unknown) {
-                        return unknown("the session has ended");
-                    }
-                }
-            }
-            if (!unknown) {
-                return new Answer(refusal, Outcome.REFUSED);
-            }
-            sessionToClose = session;
-            session = 0;
-            return unknown(isGroupMissing ? "the group has been dropped" : "no reply in time");
-        }
-
-        private Answer unknown(String why) {
-            return Answer.of(new Result.Error("UNKNOWN " + why + ": the command may have been executed once"));
-        }
-
-        private Command tagged(Command command) {
-            Object[] words = new Object[6 + command.count()];
-            words[0] = "SESSION";
-            words[1] = "DO";
-            words[2] = session;
-            words[3] = sequenceNumber;
-            // Acknowledges all lower sequence numbers: those commands have their results or will not be retried.
-            words[4] = sequenceNumber;
-            words[5] = command.typedName();
-            for (int i = 0; i < command.count(); i++) {
-                words[6 + i] = command.bytes(i);
-            }
-            return Command.of("RAFT", words);
-        }
-
-        private void open() {
-            if (sessionToClose != 0) {
-                if (changeSession(Command.of("RAFT", "SESSION", "CLOSE", sessionToClose)) instanceof Result.Int) {
-                    sessionToClose = 0;
-                }
-                return;
-            }
-            if (changeSession(Command.of("RAFT", "SESSION", "OPEN")) instanceof Result.Int opened) {
-                session = opened.value();
-                sequenceNumber = 0;
-            }
-        }
-
-        /** An error such as {@code NOAUTH} is the reason for which the caller's command is not executed. */
-        private Result changeSession(Command command) {
-            Answer answer = attempt(command);
-            if (answer.outcome() == Outcome.ANSWERED && answer.result() instanceof Result.Error error) {
-                refusal = error;
-                pause();
-            }
-            return answer.result();
-        }
-
-        /** Makes one attempt on one node, followed by a short pause if the attempt failed. */
-        private Answer attempt(Command command) {
-            Client open = client;
-            try {
-                if (open == null) {
-                    open = nodes.connect(leader, Duration.ofNanos(Math.max(1, deadline - System.nanoTime())));
-                    client = open;
-                    leader = Optional.empty();
-                }
-            } catch (IOException | RuntimeException e) {
-                String reason = String.valueOf(e.getMessage());
-                isGroupMissing = ReservedErrors.isMissingGroup(reason);
-                refusal = new Result.Error(
-                        isGroupMissing
-                                ? reason
-                                : "CLUSTERDOWN no node could be reached; the command was not executed: " + reason);
-                leader = Optional.empty();
-                pause();
-                return new Answer(refusal, Outcome.REFUSED);
-            }
-            Answer answer = ask(open, command);
-            if (answer.outcome() != Outcome.ANSWERED && !isSessionEnded(answer)) {
-                disconnect();
-                boolean refused = answer.outcome() == Outcome.REFUSED;
-                if (!(refused && answer.result() instanceof Result.Error error && redirected(error))) {
-                    pause();
-                }
-            }
-            return answer;
-        }
-
-        private Answer ask(Client open, Command command) {
-            long left = Math.max(1, Math.min(MAX_ATTEMPT_NANOS, deadline - System.nanoTime()));
-            CompletableFuture<Answer> answer;
-            try {
-                answer = open.ask(command).toCompletableFuture();
-            } catch (RuntimeException e) {
-                return NO_REPLY;
-            }
-            try {
-                return answer.get(left, TimeUnit.NANOSECONDS);
-            } catch (TimeoutException | ExecutionException | CancellationException e) {
-                return NO_REPLY;
-            } catch (IllegalStateException deadlock) {
-                // The command was sent, and must not take effect after a later command.
-                sessionToClose = session == 0 ? sessionToClose : session;
-                session = 0;
-                disconnect();
-                throw deadlock;
-            } catch (InterruptedException e) {
-                interrupted = true;
-                Thread.currentThread().interrupt();
-                return NO_REPLY;
-            }
-        }
-
-        private boolean redirected(Result.Error error) {
-            refusal = error;
-            // After a drop, the next connection may find a new group of the same name.
-            isGroupMissing =
-                    ReservedErrors.isMissingGroup(error.message()) && !ReservedErrors.isDroppedGroup(error.message());
-            boolean named =
-                    error.message().startsWith("TRY ") || error.message().startsWith("MOVED ");
-            String address = named ? error.message().substring(error.message().lastIndexOf(' ') + 1) : "";
-            // Back off from the second redirect on: nodes may redirect to each other, or to a node that is down.
-            leader = address.isEmpty() ? Optional.empty() : Optional.of(address);
-            if (leader.isPresent() && pause == MIN_BACKOFF_MILLIS) {
-                pause++;
-                return true;
-            }
-            return false;
-        }
-
-        private void pause() {
-            try {
-                TimeUnit.NANOSECONDS.sleep(
-                        Math.min(TimeUnit.MILLISECONDS.toNanos(pause), deadline - System.nanoTime()));
-            } catch (InterruptedException e) {
-                interrupted = true;
-                Thread.currentThread().interrupt();
-            }
-            pause = Math.min(2 * pause, MAX_BACKOFF_MILLIS);
-        }
-    }
-
-    /** Whether the reply says that the session has ended. */
-    private static boolean isSessionEnded(Answer answer) {
-        return answer.outcome() == Outcome.REFUSED
-                && answer.result() instanceof Result.Error error
-                && error.message().startsWith("NOSESSION ");
     }
 }

@@ -1,7 +1,7 @@
 package dev.huck.raft.api;
 
-import java.util.stream.IntStream;
 import dev.huck.raft.api.command.KeySpec;
+import java.util.stream.IntStream;
 
 /** Finds the keys among the arguments of a command. */
 final class KeyPlaces {

@@ -1,12 +1,12 @@
 package dev.huck.raft.api;
 
-import org.jspecify.annotations.Nullable;
 import java.io.DataInput;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A replicated state machine: the part of a Huck application that you write.

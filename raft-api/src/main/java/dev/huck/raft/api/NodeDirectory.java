@@ -2,8 +2,8 @@ package dev.huck.raft.api;
 
 import dev.huck.raft.api.admin.ConfigurationInfo;
 import dev.huck.raft.api.admin.MemberInfo;
-import java.time.Instant;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -218,7 +218,13 @@ public interface NodeDirectory extends AutoCloseable {
          * @param lastBefore index of the log's last entry before the damage, while lost entries are still missing; else 0
          */
         public record Log(
-                String backend, long first, long last, long term, Optional<Instant> time, long bytes, long lastBefore) {}
+                String backend,
+                long first,
+                long last,
+                long term,
+                Optional<Instant> time,
+                long bytes,
+                long lastBefore) {}
 
         /**
          * A snapshot file in a node's directory.

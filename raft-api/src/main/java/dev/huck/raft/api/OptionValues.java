@@ -10,25 +10,42 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+
 /** The values of {@link Options}, with their defaults. Each value is immutable, so a shallow copy shares nothing that changes. */
 final class OptionValues implements Cloneable {
 
     Path directory = Path.of("data");
     String address = "127.0.0.1:7481";
-    @Nullable String advertise;
-    @Nullable String id;
-    @Nullable String join;
+
+    @Nullable
+    String advertise;
+
+    @Nullable
+    String id;
+
+    @Nullable
+    String join;
+
     int expect;
-    @Nullable String discover;
+
+    @Nullable
+    String discover;
+
     boolean learner;
-    @Nullable String zone;
+
+    @Nullable
+    String zone;
+
     int leaderPriority = 1;
     boolean readmit;
     boolean joinsIfInvited;
     boolean refusesHiddenCommands = true;
     int protocolMax;
     boolean holdVersion;
-    @Nullable String backend;
+
+    @Nullable
+    String backend;
+
     String engine = "";
     String transport = "";
     Durability durability = Durability.HIGH;
@@ -38,17 +55,40 @@ final class OptionValues implements Cloneable {
     Redirect redirect = Redirect.FORWARD;
     boolean standalone;
     Duration leaderPatience = Duration.ofSeconds(3);
-    @Nullable String password;
-    @Nullable String peerSecret;
-    @Nullable String peerSecretBefore;
-    @Nullable Path tlsCert;
-    @Nullable Path tlsKey;
-    @Nullable Path tlsCa;
-    @Nullable Path tlsKeystore;
-    @Nullable String tlsKeystorePassword;
-    @Nullable Path tlsTruststore;
-    @Nullable String tlsTruststorePassword;
-    @Nullable Supplier<SSLContext> tlsContext;
+
+    @Nullable
+    String password;
+
+    @Nullable
+    String peerSecret;
+
+    @Nullable
+    String peerSecretBefore;
+
+    @Nullable
+    Path tlsCert;
+
+    @Nullable
+    Path tlsKey;
+
+    @Nullable
+    Path tlsCa;
+
+    @Nullable
+    Path tlsKeystore;
+
+    @Nullable
+    String tlsKeystorePassword;
+
+    @Nullable
+    Path tlsTruststore;
+
+    @Nullable
+    String tlsTruststorePassword;
+
+    @Nullable
+    Supplier<SSLContext> tlsContext;
+
     boolean checkInvariants;
     boolean insecure;
     Duration heartbeat = Duration.ofMillis(100);
@@ -73,19 +113,34 @@ final class OptionValues implements Cloneable {
     Duration idleTimeout = Duration.ZERO;
     Duration partialCommandTimeout = Duration.ofSeconds(60);
 
-    @Nullable NodeListener listener;
+    @Nullable
+    NodeListener listener;
+
     long snapshotBytesPerSecond;
     long diskWarningBytes;
     boolean snapshotsFromMembers;
-    @Nullable Path restore;
-    @Nullable RestorePoint restoreBefore;
+
+    @Nullable
+    Path restore;
+
+    @Nullable
+    RestorePoint restoreBefore;
+
     int restoreNodes;
     boolean restoreRelease;
-    @Nullable Path backupDirectory;
+
+    @Nullable
+    Path backupDirectory;
+
     Duration backupInterval = Duration.ofHours(6);
     Duration backupRetention = Duration.ofDays(7);
-    @Nullable String programName;
-    @Nullable String programVersion;
+
+    @Nullable
+    String programName;
+
+    @Nullable
+    String programVersion;
+
     InstantSource clock = InstantSource.system();
     Map<String, Supplier<? extends Machine>> kinds = Map.of();
     Map<String, List<Function<String, LeaderTask>>> leaderTasks = Map.of();

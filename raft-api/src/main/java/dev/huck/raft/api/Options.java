@@ -722,7 +722,6 @@ public final class Options {
             this.values = values;
         }
 
-
         /**
          * Divides the keys of a cluster that has none yet among this many groups, for good. Other nodes learn the number
          * from the cluster. The state machine must support {@link Machine#sharding}.
@@ -812,7 +811,8 @@ public final class Options {
          * @return this
          */
         public Builder whileLeader(String kind, Function<String, LeaderTask> tasks) {
-            List<Function<String, LeaderTask>> ofKind = new ArrayList<>(values.leaderTasks.getOrDefault(kind, List.of()));
+            List<Function<String, LeaderTask>> ofKind =
+                    new ArrayList<>(values.leaderTasks.getOrDefault(kind, List.of()));
             ofKind.add(Objects.requireNonNull(tasks, "tasks"));
             Map<String, List<Function<String, LeaderTask>>> all = new TreeMap<>(values.leaderTasks);
             all.put(kind, List.copyOf(ofKind));

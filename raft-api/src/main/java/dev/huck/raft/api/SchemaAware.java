@@ -1,7 +1,7 @@
 package dev.huck.raft.api;
 
-import org.jspecify.annotations.Nullable;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * For a {@link Machine} that helps the node to upgrade its program, as a {@linkplain Client#as(Class) typed service} does.

@@ -1,6 +1,7 @@
 package dev.huck.raft.api;
 
 import java.io.IOException;
+
 /**
  * How far the time has jumped ahead, now that the clocks have corrected a time that was {@linkplain WriteContext#isTimeConfirmed
  * not confirmed}. Nobody has waited for that long, so a deadline that stands for a duration must move by as much. Both numbers are 0

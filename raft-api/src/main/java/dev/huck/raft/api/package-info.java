@@ -54,6 +54,7 @@
  *   <li>Run work on one node at a time as a {@link LeaderTask}.
  *   <li>Change the membership with {@link Node#changeMembers}, and upgrade with {@link Machine#versions}.
  *   <li>Monitor with {@link Node#status}, {@link Node#metrics} and a {@link NodeListener}.
+ *   <li>Find the records of status and membership in {@link dev.huck.raft.api.admin}.
  *   <li>Inspect or repair a stopped node's data as a {@link NodeDirectory}.
  * </ul>
  *
@@ -66,12 +67,10 @@
  *
  * <ul>
  *   <li>A {@link DroppedTickHandler} learns that the cluster has dropped a tick that failed on all nodes.
- *   <li>{@link TimerOutcomes} lets a replay check the commands that a tick has run.
  *   <li>A {@link SchemaAware} state machine describes its writes, so that a node with a conflicting program is refused.
- *   <li>A {@link SchemaAware} state machine saves what a version adds only once that version is in use.
  *   <li>{@link Sharding} and {@link CommandTips} divide a state machine's keys among shards.
- *   <li>{@link RedisHooks} and {@link KeyListener} serve a state machine that imitates Redis.
- *   <li>The package {@link dev.huck.raft.api.spi} is for authors of log stores, transports and engines.
+ *   <li>{@link KeyListener} and the package {@link dev.huck.raft.api.redis} serve a state machine that imitates Redis.
+ *   <li>The package {@link dev.huck.raft.api.spi} is for authors of log stores, transports and backup stores.
  * </ul>
  *
  * <p>At run time an engine, a log store and a transport must be on the class path or module path, for example

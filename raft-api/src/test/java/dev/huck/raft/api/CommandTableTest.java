@@ -1,12 +1,12 @@
 package dev.huck.raft.api;
 
-import java.util.concurrent.Callable;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -40,25 +40,25 @@ class CommandTableTest {
             calls.add("reply");
         }
 
-    @Override
-    public void writeOrWait(WriteHandler handler, Command command) {
-        write(handler, command);
-    }
+        @Override
+        public void writeOrWait(WriteHandler handler, Command command) {
+            write(handler, command);
+        }
 
-    @Override
-    public void replace(Command other) {
-        throw new IllegalStateException("allowed only while a command is being routed");
-    }
+        @Override
+        public void replace(Command other) {
+            throw new IllegalStateException("allowed only while a command is being routed");
+        }
 
-    @Override
-    public void prepare(Callable<Command> work) {
-        throw new IllegalStateException("allowed only while a command is being routed");
-    }
+        @Override
+        public void prepare(Callable<Command> work) {
+            throw new IllegalStateException("allowed only while a command is being routed");
+        }
 
-    @Override
-    public Caller caller() {
-        return Caller.NONE;
-    }
+        @Override
+        public Caller caller() {
+            return Caller.NONE;
+        }
     };
 
     private final CommandTable table = CommandTable.builder()

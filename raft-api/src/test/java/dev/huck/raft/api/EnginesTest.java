@@ -1,12 +1,12 @@
 package dev.huck.raft.api;
 
-import dev.huck.raft.api.spi.Providers;
-import dev.huck.raft.api.spi.TransportProvider;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.huck.raft.api.HuckException.StartFailed;
+import dev.huck.raft.api.spi.Providers;
+import dev.huck.raft.api.spi.TransportProvider;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;

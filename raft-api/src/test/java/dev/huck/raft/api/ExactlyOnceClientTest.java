@@ -144,24 +144,31 @@ class ExactlyOnceClientTest {
     }
 
     @Test
-    void sessionWithAnUnknownOutcomeIsClosedBeforeANewOneIsOpened() {
+    void commandWithAnUnknownOutcomeIsAcknowledgedByTheNextCommand() {
         script(new Result.Int(7), LOST, LOST);
         interruptAt = 3;
         ExactlyOnceClient client = client(Duration.ofMinutes(10));
         assertTrue(((Result.Error) client.send("incr", "k")).message().startsWith("UNKNOWN "));
         assertTrue(Thread.interrupted(), "the interrupt that ended the retries must be preserved");
         sent.clear();
-        script(error("CLUSTERDOWN"), new Result.Int(1), new Result.Int(9), new Result.Int(2));
+        script(error("CLUSTERDOWN"), new Result.Int(2));
         assertEquals(2, client.send("incr", "k").asLong());
-        assertEquals(
-                List.of(
-                        "raft SESSION CLOSE 7",
-                        "raft SESSION CLOSE 7",
-                        "raft SESSION OPEN",
-                        "raft SESSION DO 9 1 1 incr k"),
-                sent);
+        assertEquals(List.of("raft SESSION DO 7 2 2 incr k", "raft SESSION DO 7 2 2 incr k"), sent);
         script(new Result.Int(1));
         client.close();
-        assertEquals("raft SESSION CLOSE 9", sent.get(sent.size() - 1));
+        assertEquals("raft SESSION CLOSE 7", sent.get(sent.size() - 1));
+    }
+
+    @Test
+    void refusedCommandIsNotSentAgainWithTheNextCommand() {
+        script(new Result.Int(7), error("BUSY no"), error("OOM full"));
+        interruptAt = 3;
+        ExactlyOnceClient client = client(Duration.ofMinutes(10));
+        assertEquals(new Answer(error("OOM full"), Answer.Outcome.REFUSED), client.ask(Command.of("incr", "a")));
+        assertTrue(Thread.interrupted());
+        sent.clear();
+        script(new Result.Int(1));
+        assertEquals(1, client.send("incr", "b").asLong());
+        assertEquals(List.of("raft SESSION DO 7 2 2 incr b"), sent);
     }
 }

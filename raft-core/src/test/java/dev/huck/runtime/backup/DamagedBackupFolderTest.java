@@ -104,8 +104,8 @@ class DamagedBackupFolderTest {
         try {
             plan = cluster.plan(point);
             new ArchiveReplay(ArchiveFolder.list(BackupPath.of(cluster.home())), plan.endOf(Groups.DEFAULT)).verify();
-            GroupBackupFinder finder =
-                    new GroupBackupFinder(BackupPath.of(cluster.home()), plan.directory(), point, group -> plan.endOf(group.name()));
+            GroupBackupFinder finder = new GroupBackupFinder(
+                    BackupPath.of(cluster.home()), plan.directory(), point, group -> plan.endOf(group.name()));
             for (GroupRecord group : cluster.directory.groups().values()) {
                 assertTrue(finder.find(group, any -> {}) != null, damage);
             }
@@ -141,7 +141,8 @@ class DamagedBackupFolderTest {
             assertThrows(
                     IOException.class,
                     () -> {
-                        try (Disk.File home = ReadOnlyDisk.openFile(set.fileOf(Groups.DEFAULT).local())) {
+                        try (Disk.File home =
+                                ReadOnlyDisk.openFile(set.fileOf(Groups.DEFAULT).local())) {
                             BackupFile.check(home, Groups.DEFAULT);
                         }
                         for (String shard : SHARDS) {
@@ -165,7 +166,8 @@ class DamagedBackupFolderTest {
         assertEquals(List.of(), verify(set.path().local()));
 
         Files.copy(set.fileOf("shard-1").local(), set.fileOf("shard-0").local(), StandardCopyOption.REPLACE_EXISTING);
-        assertTrue(verify(set.path().local()).toString().contains("shard-0.backup is the backup of the group 'shard-1'"));
+        assertTrue(
+                verify(set.path().local()).toString().contains("shard-0.backup is the backup of the group 'shard-1'"));
         assertThrows(IOException.class, () -> GroupBackupFinder.find(set.path(), "shard-0", null, 0));
 
         cluster.write("shard-0", 100, Command.of("set"));

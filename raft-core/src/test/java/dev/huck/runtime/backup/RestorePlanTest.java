@@ -140,10 +140,13 @@ class RestorePlanTest {
     void confirmationOfANodeWhoseClockIsAheadIsNotBelieved() throws IOException {
         cluster.write("shard-0", 500, SET);
         cluster.confirm(1_000);
-        long shard = ArchiveFolder.list(BackupPath.of(cluster.folderOf("shard-0"))).cluster();
+        long shard =
+                ArchiveFolder.list(BackupPath.of(cluster.folderOf("shard-0"))).cluster();
         for (long writer : new long[] {1, 2}) {
             ProgressFile file = new ProgressFile(
-                    BackupPath.of(cluster.home()), ArchiveFolder.list(BackupPath.of(cluster.home())).cluster(), writer);
+                    BackupPath.of(cluster.home()),
+                    ArchiveFolder.list(BackupPath.of(cluster.home())).cluster(),
+                    writer);
             long time = ArchiveReplay.nanos(at(writer == 1 ? 900 : 86_400_000));
             file.put(new ArchiveProgress(shard, 1, 2, new ArchiveProgress.Confirmation(2, time)));
             file.write();
@@ -307,7 +310,9 @@ class RestorePlanTest {
         assertEquals(List.of("", "set", ""), restoredNames(cluster.plan(at(1_000))));
         assertEquals(
                 new RestorePoint.Position(3, 0),
-                GroupBackupFinder.find(BackupPath.of(root), "shard-1", null, 0).source().before());
+                GroupBackupFinder.find(BackupPath.of(root), "shard-1", null, 0)
+                        .source()
+                        .before());
 
         Files.createFile(cluster.home().resolve("shard-1.partial"));
         RestorePlan accepted = cluster.planOfCluster(null);
@@ -321,7 +326,10 @@ class RestorePlanTest {
         cluster.archive();
         cluster.write("shard-2", 600, SET);
         cluster.confirm(700);
-        ArchiveFolder.list(BackupPath.of(cluster.folderOf("shard-2"))).segments().get(1).delete();
+        ArchiveFolder.list(BackupPath.of(cluster.folderOf("shard-2")))
+                .segments()
+                .get(1)
+                .delete();
 
         String refusal = refusal(cluster.plan(null), "shard-2");
         assertContains(refusal, "entries 3 to 3 were archived, but are missing");
@@ -352,7 +360,8 @@ class RestorePlanTest {
         Files.delete(first);
         try (NodeDirectory folder = OfflineNodeDirectory.open(root)) {
             assertEquals(
-                    new NodeDirectory.Check(2, 3, 4, 1, 0), folder.group("shard-0").verify(damage -> {}));
+                    new NodeDirectory.Check(2, 3, 4, 1, 0),
+                    folder.group("shard-0").verify(damage -> {}));
         }
     }
 
@@ -364,7 +373,10 @@ class RestorePlanTest {
         FormerArchives former = new FormerArchives(Duration.ofHours(6), Duration.ofDays(7), () -> now[0]);
         for (int round = 0; round < 2; round++) {
             former.deleteExpired(
-                    History.current(BackupPath.of(root), ArchiveFolder.list(BackupPath.of(cluster.home())).cluster()), cluster.directory);
+                    History.current(
+                            BackupPath.of(root),
+                            ArchiveFolder.list(BackupPath.of(cluster.home())).cluster()),
+                    cluster.directory);
             now[0] += Duration.ofDays(30).toNanos();
         }
         assertTrue(Files.exists(backup));
@@ -387,19 +399,30 @@ class RestorePlanTest {
                     root, cluster.folderOf(shard), cluster.folderOf(shard).resolve(".."))) {
                 assertEquals(
                         beforeFlush,
-                        GroupBackupFinder.find(BackupPath.of(from), shard, last, 0).source().before());
+                        GroupBackupFinder.find(BackupPath.of(from), shard, last, 0)
+                                .source()
+                                .before());
             }
         }
 
         Files.write(
-                ArchiveFolder.list(BackupPath.of(cluster.folderOf("shard-1"))).backups().get(0).file().local(), new byte[3]);
+                ArchiveFolder.list(BackupPath.of(cluster.folderOf("shard-1")))
+                        .backups()
+                        .get(0)
+                        .file()
+                        .local(),
+                new byte[3]);
         assertEquals(
                 beforeFlush,
-                GroupBackupFinder.find(BackupPath.of(root), "shard-0", last, 0).source().before());
+                GroupBackupFinder.find(BackupPath.of(root), "shard-0", last, 0)
+                        .source()
+                        .before());
         FileSystemDisk.deleteAll(cluster.folderOf("shard-1"));
         assertEquals(
                 beforeFlush,
-                GroupBackupFinder.find(BackupPath.of(root), "shard-0", last, 0).source().before());
+                GroupBackupFinder.find(BackupPath.of(root), "shard-0", last, 0)
+                        .source()
+                        .before());
     }
 
     @Test
@@ -408,7 +431,8 @@ class RestorePlanTest {
         cluster.confirm(1_000);
 
         assertContains(
-                assertThrows(IOException.class, () -> GroupBackupFinder.find(BackupPath.of(root), "shard-0", at(-1), 0)),
+                assertThrows(
+                        IOException.class, () -> GroupBackupFinder.find(BackupPath.of(root), "shard-0", at(-1), 0)),
                 "to entry 2 at " + at(500).time() + "; omit BEFORE");
     }
 }

@@ -106,7 +106,9 @@ final class ShardedArchiveFixture {
 
     private Path rootOf(String group) {
         GroupRecord record = directory.group(group);
-        return record == null ? root : GroupArchive.of(BackupPath.of(home()), record).root().local();
+        return record == null
+                ? root
+                : GroupArchive.of(BackupPath.of(home()), record).root().local();
     }
 
     Path folderOf(String group) {
@@ -142,7 +144,8 @@ final class ShardedArchiveFixture {
                     .name());
             return Files.copy(
                     file,
-                    ArchiveFolder.backupFile(BackupPath.of(folderOf(group)), clusterOf(group), index).local(),
+                    ArchiveFolder.backupFile(BackupPath.of(folderOf(group)), clusterOf(group), index)
+                            .local(),
                     StandardCopyOption.REPLACE_EXISTING);
         } finally {
             FileSystemDisk.deleteAll(scratch);
@@ -188,8 +191,8 @@ final class ShardedArchiveFixture {
     }
 
     RestorePlan plan(RestorePoint.@Nullable Time point) throws IOException {
-        RestorePlan plan =
-                new RestorePlan(ArchiveFolder.find(BackupPath.of(root)).orElseThrow(() -> new IOException("no archive")), point);
+        RestorePlan plan = new RestorePlan(
+                ArchiveFolder.find(BackupPath.of(root)).orElseThrow(() -> new IOException("no archive")), point);
         plan.settle();
         return plan;
     }

@@ -1,13 +1,13 @@
 package dev.huck.harness;
 
 import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.CommitPoint;
 import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
-import dev.huck.raft.api.Arity;
 import java.io.DataInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,5 @@
 package dev.huck.released;
 
-import org.junit.jupiter.params.provider.EnumSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -18,6 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Upgrades the nodes of a released coordinator one by one, while two sessions pass a lock back and forth. */
 @Tag("long")
@@ -25,8 +25,7 @@ class CoordinatorRollingUpgradeIT {
 
     @ParameterizedTest
     @EnumSource
-    void holdersWaitersAndTokensSurviveEachStep(Engine engine, @TempDir Path folder)
-            throws Exception {
+    void holdersWaitersAndTokensSurviveEachStep(Engine engine, @TempDir Path folder) throws Exception {
         List<String> released = RecordedReleaseFiles.newest().coordinatorCommand(engine);
         try (ClusterProcesses cluster = engine.cluster(folder).launcher("coordinator")) {
             NodeProcess first =

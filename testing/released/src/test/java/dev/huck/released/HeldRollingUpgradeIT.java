@@ -123,9 +123,9 @@ class HeldRollingUpgradeIT {
         }
 
         String source = backup.toString();
-            try (ClusterProcesses cluster = cluster("restored by the release")) {
-                assertHasLastWrite(prepare(cluster, "a").program(released).start("--restore", source));
-            }
+        try (ClusterProcesses cluster = cluster("restored by the release")) {
+            assertHasLastWrite(prepare(cluster, "a").program(released).start("--restore", source));
+        }
         try (ClusterProcesses cluster = cluster("restored")) {
             NodeProcess a = hold(prepare(cluster, "a")).start("--restore", source);
             assertHasLastWrite(a);

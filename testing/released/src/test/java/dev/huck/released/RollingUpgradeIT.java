@@ -1,7 +1,7 @@
 package dev.huck.released;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.harness.Await;
 import dev.huck.harness.BackgroundKeyWriter;

@@ -278,8 +278,7 @@ class TypedServiceCompatibilityIT {
     private static List<Path> withClientLibraries(List<Path> released) {
         List<Path> jars = new ArrayList<>(released);
         RecordedReleaseFiles.currentClassPath().stream()
-                .filter(jar ->
-                        jar.getFileName().toString().matches("(lettuce|netty|react|redis-authx).*\\.jar"))
+                .filter(jar -> jar.getFileName().toString().matches("(lettuce|netty|react|redis-authx).*\\.jar"))
                 .forEach(jars::add);
         return jars;
     }

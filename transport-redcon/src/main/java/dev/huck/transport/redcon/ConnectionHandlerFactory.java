@@ -1,8 +1,8 @@
 package dev.huck.transport.redcon;
 
-import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
 import dev.huck.raft.api.spi.Gateway;

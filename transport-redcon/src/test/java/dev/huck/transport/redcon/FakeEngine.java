@@ -1,12 +1,12 @@
 package dev.huck.transport.redcon;
 
-import dev.huck.raft.api.Node;
-import dev.huck.raft.testkit.transport.IdleSession;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.Node;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.api.spi.ReplySink;
+import dev.huck.raft.testkit.transport.session.IdleSession;
 import dev.huck.transport.redcon.io.LargeMessageExecutor;
 import java.util.ArrayList;
 import java.util.List;

@@ -59,8 +59,7 @@ final class LockSnapshotCodec {
         writePrimitives(locks, 0, out);
     }
 
-    private static void writeSessions(LockState locks, long origin, DataOutput out)
-            throws IOException {
+    private static void writeSessions(LockState locks, long origin, DataOutput out) throws IOException {
         out.writeInt(locks.sessions.all().size());
         for (LockSession session : locks.sessions.all()) {
             write(session.id, out);

@@ -116,7 +116,8 @@ public final class WriteAcl {
             throw CommandException.unknown(whole); // Nodes of earlier releases give the same error.
         }
         String name = whole.string(0);
-        user = SessionUser.of(name, command -> context.permission(name, command, false) == WriteContext.Permission.GRANTED);
+        user = SessionUser.of(
+                name, command -> context.permission(name, command, false) == WriteContext.Permission.GRANTED);
         isStrict = context.version() >= CommandVersions.STRICT_RIGHTS;
         try {
             commands.run(context, whole.carried(1), reply);

@@ -1,6 +1,5 @@
 package dev.huck.coordination.tree;
 
-import dev.huck.raft.api.redis.RedisApplier;
 import static dev.huck.raft.api.Arity.arity;
 
 import dev.huck.coordination.tree.state.TreeChangeEvent;
@@ -12,6 +11,7 @@ import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.command.KeySpec;
+import dev.huck.raft.api.redis.RedisApplier;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,7 +43,8 @@ final class TreeChangesCommand {
                         "[COUNT changes]",
                         "[PATH path]",
                         "[SUBTREE]"));
-        table.takeover("follow", arity(1, 6), RedisApplier.takingOver(FollowChangesHandler::of), spec -> spec.keys(1, 1, 1)
+        table.takeover("follow", arity(1, 6), RedisApplier.takingOver(FollowChangesHandler::of), spec -> spec.keys(
+                        1, 1, 1)
                 .keyPrefixes(command -> TreeChangeFilter.ofFollow(command).keyPrefixes())
                 .check(TreeChangeFilter::ofFollow)
                 .help(

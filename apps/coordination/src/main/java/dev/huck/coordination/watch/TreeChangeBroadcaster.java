@@ -1,12 +1,12 @@
 package dev.huck.coordination.watch;
 
-import dev.huck.raft.api.Node;
 import dev.huck.coordination.feature.LeaderLossMonitor;
 import dev.huck.coordination.feature.Namespace;
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Consistency;
+import dev.huck.raft.api.Node;
 import dev.huck.raft.api.ReadOptions;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -119,8 +119,7 @@ class CoordinationSamplesTest {
     @Test
     void pageQuotesTheseSamples() throws IOException {
         Path home = Path.of(System.getProperty("huck.home"));
-        String file =
-                "apps/coordination/src/test/java/" + getClass().getName().replace('.', '/') + ".java";
+        String file = "apps/coordination/src/test/java/" + getClass().getName().replace('.', '/') + ".java";
         String source = Files.readString(home.resolve(file)).replaceAll("\\s+", "");
         List<String> samples = Pattern.compile("(?s)```java\n(.*?)```")
                 .matcher(Files.readString(home.resolve("docs/coordination-java.md")))

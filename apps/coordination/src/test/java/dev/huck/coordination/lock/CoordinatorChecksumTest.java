@@ -1,10 +1,10 @@
 package dev.huck.coordination.lock;
 
-import dev.huck.common.StandaloneWriteContext;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.common.StandaloneWriteContext;
 import dev.huck.coordination.Coordinator;
 import dev.huck.coordination.feature.CommandVersions;
 import dev.huck.raft.api.Command;

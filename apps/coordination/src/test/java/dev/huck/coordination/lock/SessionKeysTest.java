@@ -1,12 +1,12 @@
 package dev.huck.coordination.lock;
 
-import dev.huck.common.StandaloneWriteContext;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.common.StandaloneWriteContext;
 import dev.huck.coordination.Coordinator;
 import dev.huck.coordination.feature.SessionKeys;
 import dev.huck.coordination.tree.TreeFeature;

@@ -1,9 +1,8 @@
 package dev.huck.coordination.tree;
 
-import java.util.random.RandomGenerator;
-import dev.huck.common.StandaloneWriteContext;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.common.StandaloneWriteContext;
 import dev.huck.coordination.tree.state.StoredTreeItem;
 import dev.huck.coordination.tree.state.TreeNodeContent;
 import dev.huck.coordination.tree.state.TreePath;
@@ -12,6 +11,7 @@ import dev.huck.coordination.tree.state.TreeTransaction;
 import dev.huck.raft.api.ReadContext;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

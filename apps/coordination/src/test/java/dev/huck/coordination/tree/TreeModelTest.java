@@ -1,8 +1,5 @@
 package dev.huck.coordination.tree;
 
-import dev.huck.raft.api.Command;
-import java.time.Duration;
-import java.util.function.Supplier;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -15,6 +12,7 @@ import dev.huck.coordination.tree.state.TreePath;
 import dev.huck.coordination.tree.state.TreeSnapshotCodec;
 import dev.huck.coordination.tree.state.TreeStore;
 import dev.huck.coordination.tree.state.TreeTransaction;
+import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.ReadContext;
 import java.io.ByteArrayInputStream;
@@ -22,12 +20,14 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -44,28 +44,28 @@ class TreeModelTest {
             return nanos;
         }
 
-    @Override
-    public long appliedNanos() {
-        return nanos();
-    }
+        @Override
+        public long appliedNanos() {
+            return nanos();
+        }
 
-    @Override
-    public long leadNanos() {
-        return 0;
-    }
+        @Override
+        public long leadNanos() {
+            return 0;
+        }
 
-    @Override
-    public long clock() {
-        return nanos();
-    }
+        @Override
+        public long clock() {
+            return nanos();
+        }
 
-    @Override
-    public boolean isPast(long nanos) {
-        return nanos <= nanos();
-    }
+        @Override
+        public boolean isPast(long nanos) {
+            return nanos <= nanos();
+        }
 
-    @Override
-    public void propose(Duration delay, Supplier<Command> write) {}
+        @Override
+        public void propose(Duration delay, Supplier<Command> write) {}
     }
 
     private final Map<String, Value> model = new TreeMap<>();

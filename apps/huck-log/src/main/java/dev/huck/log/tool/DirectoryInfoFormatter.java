@@ -18,7 +18,9 @@ final class DirectoryInfoFormatter {
 
     /** @param groups the other groups, each of which gets one line */
     static List<String> lines(
-            NodeDirectory.Info info, Map<String, NodeDirectory.Info> groups, Optional<NodeDirectory.Coverage> coverage) {
+            NodeDirectory.Info info,
+            Map<String, NodeDirectory.Info> groups,
+            Optional<NodeDirectory.Coverage> coverage) {
         DirectoryInfoFormatter text = new DirectoryInfoFormatter();
         if (info.isBackup()) {
             text.line("backup", info.location());

@@ -1,7 +1,7 @@
 package dev.huck.log.tool;
 
-import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.admin.MemberInfo;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;

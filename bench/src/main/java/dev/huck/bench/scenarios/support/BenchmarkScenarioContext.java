@@ -60,10 +60,6 @@ public final class BenchmarkScenarioContext {
         return folder;
     }
 
-    public boolean isQuick() {
-        return quick;
-    }
-
     /** Scales a duration of a full run to this run: shorter with {@code --quick}, otherwise unchanged. */
     public double seconds(double fullSeconds) {
         return quick ? QUICK_FRACTION * fullSeconds : fullSeconds;
@@ -71,12 +67,6 @@ public final class BenchmarkScenarioContext {
 
     public BenchmarkedHuckCluster cluster(int size, String... options) throws IOException {
         return new BenchmarkedHuckCluster(children, launcher, nextServerFolder(), size, List.of(options));
-    }
-
-    /** Starts a cluster whose nodes have this maximum heap. */
-    public BenchmarkedHuckCluster clusterWithHeap(int megabytes, int size, String... options) throws IOException {
-        return new BenchmarkedHuckCluster(
-                children, launcher.withHeap(megabytes), nextServerFolder(), size, List.of(options));
     }
 
     /** Starts a cluster that keeps its leader while it is paused. */
@@ -102,13 +92,6 @@ public final class BenchmarkScenarioContext {
     /** Scales a number of repetitions like {@link #seconds}. */
     public int count(int fullCount) {
         return (int) Math.round(seconds(fullCount));
-    }
-
-    /** Starts three nodes of the coordination service. */
-    public BenchmarkedHuckCluster coordinatorCluster() throws IOException {
-        NodeLauncher coordinator = launcher.coordinator();
-        coordinator.version(); // Builds the program, which may take longer than a node may take to start.
-        return new BenchmarkedHuckCluster(children, coordinator, nextServerFolder(), 3, List.of());
     }
 
     /** Skips the scenario unless the host has this much free memory. */

@@ -21,8 +21,6 @@ public record SetCommandLoad(int connections, int pipeline, int size, long keys,
 
     private static final double FILL_RUN_SECONDS = 0.1;
     private static final double LEAD_IN_SECONDS = 0.2;
-    /** A fixed-rate measurement is valid only if the server answers at least this fraction of the requested rate. */
-    private static final double MIN_ACHIEVED_RATE_FRACTION = 0.95;
 
     public SetCommandLoad withConnections(int otherConnections, int otherPipeline) {
         return new SetCommandLoad(otherConnections, otherPipeline, size, keys, rate);
@@ -30,14 +28,6 @@ public record SetCommandLoad(int connections, int pipeline, int size, long keys,
 
     public SetCommandLoad withKeys(long otherKeys) {
         return new SetCommandLoad(connections, pipeline, size, otherKeys, rate);
-    }
-
-    public SetCommandLoad withValueSize(int otherSize) {
-        return new SetCommandLoad(connections, pipeline, otherSize, keys, rate);
-    }
-
-    public SetCommandLoad withRate(double otherRate) {
-        return new SetCommandLoad(connections, pipeline, size, keys, otherRate);
     }
 
     /** Sets each key once. The operation is retried, because a new cluster on a busy host may change its leader. */
@@ -57,17 +47,6 @@ public record SetCommandLoad(int connections, int pipeline, int size, long keys,
 
     public LoadResult run(ServerUnderTest server, double seconds) throws IOException {
         return run(server, false, seconds);
-    }
-
-    /** CPU time of the server per SET, in microseconds. */
-    public double cpuMicrosPerSet(ServerUnderTest server, double seconds) throws IOException {
-        LoadResult result = run(server, seconds);
-        if (result.perSecond() < MIN_ACHIEVED_RATE_FRACTION * rate) {
-            throw new IOException(
-                    "the load was %,.0f SETs per second, but only %,.0f were answered, so the result is not valid"
-                            .formatted(rate, result.perSecond()));
-        }
-        return result.usage().serverMicros();
     }
 
     private LoadResult run(ServerUnderTest server, boolean fill, double seconds) throws IOException {

@@ -2,7 +2,7 @@ package dev.huck.example.clone.migrate;
 
 import dev.huck.example.clone.command.dump.RedisImportCommands;
 import dev.huck.example.clone.migrate.MigrationBatchQueue.CommandBatch;
-import dev.huck.example.clone.store.CommandVersionGate;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Command;
 import java.io.IOException;
 import java.security.SecureRandom;

@@ -1,7 +1,7 @@
 package dev.huck.example.clone.migrate;
 
 import dev.huck.example.clone.command.dump.StandbyCopy;
-import dev.huck.example.clone.store.CommandVersionGate;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Result;
 import java.io.IOException;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.huck.example.clone.rdb;
 
+import com.moilioncircle.redis.replicator.util.CRC64;
 import dev.huck.raft.api.CommandException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -83,14 +84,14 @@ public final class DumpPayload {
             return List.of(payload);
         }
         ByteBuffer content = payload.slice(0, payload.limit() - FOOTER);
-        Crc64 checksum = new Crc64();
+        long checksum = 0;
         for (int i = 0; i < content.limit(); i++) {
-            checksum.add(content.get(i));
+            checksum = CRC64.crc64(content.get(i), checksum);
         }
         ByteBuffer footer = ByteBuffer.allocate(FOOTER).order(ByteOrder.LITTLE_ENDIAN);
         footer.putShort((short) RdbFormat.REDIS_7_0.version());
-        checksum.add(footer.array(), 0, footer.position());
-        return List.of(content, footer.putLong(checksum.sum()).flip());
+        checksum = CRC64.crc64(footer.array(), 0, footer.position(), checksum);
+        return List.of(content, footer.putLong(checksum).flip());
     }
 
     /** Builds the payload of a stream, or of a piece of one. */
@@ -115,9 +116,9 @@ public final class DumpPayload {
         } else if (stored == 0 && version == RdbVersion.REDIS_8_10) {
             return true; // Redis replicates HIMPORT SET as a RESTORE without a checksum.
         }
-        Crc64 checksum = new Crc64();
-        checksum.add(payload, 0, payload.length - Long.BYTES);
-        return stored == checksum.sum();
+        long checksum = 0;
+        checksum = CRC64.crc64(payload, 0, payload.length - Long.BYTES, checksum);
+        return stored == checksum;
     }
 
     private static int version(byte[] payload) {

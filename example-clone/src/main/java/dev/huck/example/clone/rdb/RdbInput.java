@@ -1,5 +1,6 @@
 package dev.huck.example.clone.rdb;
 
+import com.moilioncircle.redis.replicator.util.CRC64;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,7 +27,7 @@ public final class RdbInput {
     private static final int OVERHEAD = 16;
 
     private final InputStream in;
-    private final Crc64 checksum = new Crc64();
+    private long checksum;
     private long position;
     private long remainingBudget = Long.MAX_VALUE;
     private long maxBytes = MAX_STRING_BYTES;
@@ -77,7 +78,7 @@ public final class RdbInput {
     }
 
     long checksum() {
-        return checksum.sum();
+        return checksum;
     }
 
     /** Reads one unsigned byte. */
@@ -86,7 +87,7 @@ public final class RdbInput {
         if (one < 0) {
             throw new EOFException();
         }
-        checksum.add(one);
+        checksum = CRC64.crc64((byte) one, checksum);
         position++;
         return one;
     }
@@ -96,7 +97,7 @@ public final class RdbInput {
         if (bytes.length < count) {
             throw new EOFException();
         }
-        checksum.add(bytes, 0, count);
+        checksum = CRC64.crc64(bytes, 0, count, checksum);
         position += count;
         return bytes;
     }

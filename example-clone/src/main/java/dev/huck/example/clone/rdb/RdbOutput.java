@@ -1,5 +1,6 @@
 package dev.huck.example.clone.rdb;
 
+import com.moilioncircle.redis.replicator.util.CRC64;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -10,7 +11,7 @@ import java.io.UncheckedIOException;
  */
 public final class RdbOutput {
     private final OutputStream out;
-    private final Crc64 checksum = new Crc64();
+    private long checksum;
 
     RdbOutput(OutputStream out) {
         this.out = out;
@@ -18,7 +19,7 @@ public final class RdbOutput {
 
     /** Writes the lowest byte of a number. */
     public void writeByte(int one) {
-        checksum.add(one);
+        checksum = CRC64.crc64((byte) one, checksum);
         try {
             out.write(one);
         } catch (IOException e) {
@@ -27,7 +28,7 @@ public final class RdbOutput {
     }
 
     void bytes(byte[] bytes, int offset, int length) {
-        checksum.add(bytes, offset, length);
+        checksum = CRC64.crc64(bytes, offset, length, checksum);
         try {
             out.write(bytes, offset, length);
         } catch (IOException e) {
@@ -85,6 +86,6 @@ public final class RdbOutput {
 
     /** Writes the checksum of all bytes written so far. */
     void finish() {
-        littleEndian(checksum.sum(), Long.BYTES);
+        littleEndian(checksum, Long.BYTES);
     }
 }

@@ -1,5 +1,6 @@
 package dev.huck.example.clone.store;
 
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.WriteContext;
 import java.util.List;

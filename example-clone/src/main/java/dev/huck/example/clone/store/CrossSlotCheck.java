@@ -59,7 +59,9 @@ public final class CrossSlotCheck {
         public Keys add(CommandSpec spec, Command command) {
             for (KeySpec where : spec.arity().accepts(command.count()) ? spec.keySpecs() : List.<KeySpec>of()) {
                 if (!where.access().contains("not_key")) {
-                    IntStream.of(command.keyPlaces(where)).mapToObj(command::bytes).forEach(this::add);
+                    IntStream.of(command.keyPlaces(where))
+                            .mapToObj(command::bytes)
+                            .forEach(this::add);
                 }
             }
             return this;

@@ -1,14 +1,15 @@
 package dev.huck.example.clone.store;
 
-import dev.huck.raft.api.redis.RedisReadContext;
 import dev.huck.example.clone.btree.CopyOnWriteBTree;
 import dev.huck.example.clone.btree.UndoLog;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.redis.RedisReadContext;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -3,6 +3,7 @@ package dev.huck.example.clone.store;
 import dev.huck.example.clone.btree.BTreePrefixView;
 import dev.huck.example.clone.btree.CopyOnWriteBTree;
 import dev.huck.example.clone.btree.ReadableBTree;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.WriteContext;
 import java.nio.ByteBuffer;

@@ -1,9 +1,9 @@
 package dev.huck.example.clone.store;
 
-import dev.huck.raft.api.redis.RedisReadContext;
 import dev.huck.example.clone.store.KeyAccessStats.AccessRecord;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.redis.RedisReadContext;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,7 @@
 package dev.huck.example.clone.store;
 
+import dev.huck.example.clone.version.CommandVersionGate;
+import dev.huck.example.clone.version.Redis74Syntax;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.StateChecksum;
@@ -65,8 +67,6 @@ public record ReplicatedSettings(
             + " copies: keep its maxmemory at 0 until it accepts writes";
 
     private static final Set<String> HIDDEN = Set.of(SHARD, GRANTS, SCRIPT_FLUSHES, REDELIVERY_CHOSEN);
-    /** The settings that need {@link CommandVersionGate#REDIS_7_4_VERSION}. */
-    static final Set<String> SINCE_REDIS_7_4 = Set.of(SCRIPT_MAX_STEPS, SCRIPT_MAX_MEMORY);
 
     /** The default is 10 eviction samples. Redis samples only 5 keys, but it also keeps a pool of good candidates. */
     public static final ReplicatedSettings DEFAULT = new ReplicatedSettings(
@@ -138,7 +138,7 @@ public record ReplicatedSettings(
     /** Returns the settings for a snapshot, without new settings at their defaults, which older releases refuse. */
     Map<String, String> stored() {
         Map<String, String> stored = new TreeMap<>(all());
-        SINCE_REDIS_7_4.forEach(name -> stored.remove(name, DEFAULT.all().get(name)));
+        Redis74Syntax.SETTINGS.forEach(name -> stored.remove(name, DEFAULT.all().get(name)));
         if (shard.exists()) {
             stored.put(SHARD, shard.toString());
         }

@@ -1,5 +1,6 @@
 package dev.huck.example.clone.store;
 
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.WriteContext;

@@ -1,10 +1,11 @@
 package dev.huck.example.clone.store;
 
-import dev.huck.common.StandaloneWriteContext;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.common.StandaloneWriteContext;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.WriteContext;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;

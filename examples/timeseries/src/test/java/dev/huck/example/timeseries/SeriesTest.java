@@ -1,19 +1,19 @@
 package dev.huck.example.timeseries;
 
-import dev.huck.raft.api.Command;
-import java.time.Duration;
-import java.util.function.Supplier;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.huck.raft.api.Command;
 import dev.huck.raft.api.ReadContext;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,23 +31,23 @@ class SeriesTest {
             return 1;
         }
 
-    @Override
-    public long appliedNanos() {
-        return nanos();
-    }
+        @Override
+        public long appliedNanos() {
+            return nanos();
+        }
 
-    @Override
-    public long clock() {
-        return nanos();
-    }
+        @Override
+        public long clock() {
+            return nanos();
+        }
 
-    @Override
-    public boolean isPast(long nanos) {
-        return nanos <= nanos();
-    }
+        @Override
+        public boolean isPast(long nanos) {
+            return nanos <= nanos();
+        }
 
-    @Override
-    public void propose(Duration delay, Supplier<Command> write) {}
+        @Override
+        public void propose(Duration delay, Supplier<Command> write) {}
     }
 
     private static Map<Long, Double> between(Series series, long from, long to, long now) {

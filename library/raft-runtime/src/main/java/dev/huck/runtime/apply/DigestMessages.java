@@ -3,8 +3,10 @@ package dev.huck.runtime.apply;
 import dev.huck.runtime.comparison.DivergenceDetector;
 import dev.huck.runtime.comparison.StateComparer;
 import dev.huck.runtime.message.DigestMessage;
+
 /** Passes a peer's message about the state to the part that it is meant for. State machine thread only. */
-record DigestMessages(DivergenceDetector detector, StateComparer comparer, String sender) implements DigestMessage.Handler {
+record DigestMessages(DivergenceDetector detector, StateComparer comparer, String sender)
+        implements DigestMessage.Handler {
     @Override
     public void on(DigestMessage.DigestReport report) {
         detector.onReport(report);

@@ -124,8 +124,7 @@ final class EntryExecutor {
         }
         state.configured(configuration);
         // The first release had no ticks, so the blocked commands would never time out.
-        boolean cancels =
-                !state.allowsBlocking() && !state.blockedCommands().isEmpty();
+        boolean cancels = !state.allowsBlocking() && !state.blockedCommands().isEmpty();
         listener.onConfiguration(configuration.index(), cancels);
         if (cancels) {
             state.blockedCommands().clear();

@@ -19,6 +19,7 @@ import dev.huck.runtime.reply.ExactlyOneReplyGuard;
 import dev.huck.runtime.reply.RecordedReply;
 import dev.huck.runtime.reply.ReplyCodec;
 import dev.huck.runtime.request.Proposer;
+
 /** Passes the leader's replies to forwarded commands on to this node's clients. State machine thread only. */
 final class LeaderReplyRelay {
     /** How long a client waits for this node to apply a command whose reply needs a claim. */
@@ -38,7 +39,15 @@ final class LeaderReplyRelay {
 
     private final RelayedWrites relayedWrites = new RelayedWrites();
 
-    LeaderReplyRelay(ReplyScheduler scheduler, ReplicatedState state, Proposer proposer, BatchExecutor inbox, NodeEnvironment environment, ReplicationRequestDispatcher dispatcher, DeliveryAckSender deliveryAcks, KeyTracker keyTracker) {
+    LeaderReplyRelay(
+            ReplyScheduler scheduler,
+            ReplicatedState state,
+            Proposer proposer,
+            BatchExecutor inbox,
+            NodeEnvironment environment,
+            ReplicationRequestDispatcher dispatcher,
+            DeliveryAckSender deliveryAcks,
+            KeyTracker keyTracker) {
         this.scheduler = scheduler;
         this.state = state;
         this.proposer = proposer;
@@ -112,7 +121,9 @@ final class LeaderReplyRelay {
             if (operation.holdsBackLater() && (replies.client.isClosed() || isReplyLost(reply))) {
                 waiting.markOrphaned(operation);
             } else if (operation.holdsBackLater()) {
-                operation.blocking().setDeliveryListener(deliveryAcks.relayed(operation.blockedAs(), operation.origin()));
+                operation
+                        .blocking()
+                        .setDeliveryListener(deliveryAcks.relayed(operation.blockedAs(), operation.origin()));
             }
             waiting.onCompletedAtLeader(operation);
             if (!operation.overtakesReads()) {
@@ -133,7 +144,9 @@ final class LeaderReplyRelay {
                 recorded.error(ExactlyOneReplyGuard.TOO_LONG);
                 waiting.markOrphaned(operation);
             }
-            if (operation.tracking() == Tracking.CACHEABLE && !operation.holdsBackLater() && !ReplyCodec.isError(reply)) {
+            if (operation.tracking() == Tracking.CACHEABLE
+                    && !operation.holdsBackLater()
+                    && !ReplyCodec.isError(reply)) {
                 keyTracker.onUntrackedReply(operation);
             }
             if (operation instanceof QueuedWrite write && index > state.index()) {

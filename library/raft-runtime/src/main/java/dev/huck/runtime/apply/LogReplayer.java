@@ -83,8 +83,7 @@ public final class LogReplayer {
             boolean isReported = listener != null
                     && (call.tag() != null
                             || !call.isEngineCommand()
-                            || (InternalLogCommands.isTick(call.command())
-                                    && !SchemaTable.hasSchema(state.machine())));
+                            || (InternalLogCommands.isTick(call.command()) && !SchemaTable.hasSchema(state.machine())));
             runner.run(call, context, null, runner.discardingGuard(), isReported ? replies : null);
             report(call.command(), runner.discardingGuard());
         });

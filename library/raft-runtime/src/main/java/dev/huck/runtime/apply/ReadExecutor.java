@@ -1,11 +1,11 @@
 package dev.huck.runtime.apply;
 
-import dev.huck.raft.api.redis.RedisHooks;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ShortReads;
+import dev.huck.raft.api.redis.RedisHooks;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.runtime.coverage.CoverageMark;
 import dev.huck.runtime.env.NodeEnvironment;

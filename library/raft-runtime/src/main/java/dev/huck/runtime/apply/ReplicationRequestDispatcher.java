@@ -367,7 +367,9 @@ final class ReplicationRequestDispatcher implements ForwardedWriteTracker.Outcom
     }
 
     private void failReadsBefore(QueuedClientCommand write) {
-        for (QueuedClientCommand each = write.replies().queue.head(); each != null && each != write; each = each.next()) {
+        for (QueuedClientCommand each = write.replies().queue.head();
+                each != null && each != write;
+                each = each.next()) {
             if (each instanceof QueuedRead) {
                 fail(each, ReadExecutor.LATER_WRITE_VISIBLE);
             }

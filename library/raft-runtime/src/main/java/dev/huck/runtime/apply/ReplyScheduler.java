@@ -25,7 +25,7 @@ import org.slf4j.Logger;
  * Answers the operations in each connection's queue in order, and flushes the replies at the end of a batch. State
  * machine thread only.
  */
-public final class ReplyScheduler {
+final class ReplyScheduler {
     private static final Logger LOG = EngineLogger.of(ReplyScheduler.class);
 
     /**
@@ -85,7 +85,8 @@ public final class ReplyScheduler {
         this.waiting = dispatcher.blockedClients();
         this.times = times;
         this.deliveryAcks = deliveryAcks;
-        this.leaderReplies = new LeaderReplyRelay(this, state, proposer, inbox, environment, dispatcher, deliveryAcks, keyTracker);
+        this.leaderReplies =
+                new LeaderReplyRelay(this, state, proposer, inbox, environment, dispatcher, deliveryAcks, keyTracker);
     }
 
     /** Records that all entries committed at the given time are at or below the given index. */
@@ -211,8 +212,8 @@ public final class ReplyScheduler {
      */
     void endBatch(boolean moved) {
         if (leaderReplies.release(state.index())) {
-                pending.scheduleRecheck();
-            }
+            pending.scheduleRecheck();
+        }
         dispatcher.resolveUnanswered();
         relayedWrites().removeApplied(state.index());
         if (moved || pending.isRecheckDue()) {

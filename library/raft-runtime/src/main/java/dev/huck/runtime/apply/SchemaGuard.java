@@ -181,7 +181,9 @@ final class SchemaGuard {
         }
         String ofCluster = environment.clusterSchema();
         if (ofCluster == null || ownSchema.isEmpty() || ofCluster.equals(ownSchema)) {
-            return SchemaAware.of(state.machine()).needsEarlierSchema() ? null : new SchemaAnnouncement(self, ownSchema);
+            return SchemaAware.of(state.machine()).needsEarlierSchema()
+                    ? null
+                    : new SchemaAnnouncement(self, ownSchema);
         }
         boolean isDue = !ofCluster.isEmpty() && table.needsAnnouncement(self, ofCluster);
         return isDue ? new SchemaAnnouncement(self, ofCluster) : null;

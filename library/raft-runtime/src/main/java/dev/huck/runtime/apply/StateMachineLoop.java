@@ -1,7 +1,7 @@
 package dev.huck.runtime.apply;
 
-import dev.huck.raft.api.redis.RedisHooks;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.redis.RedisHooks;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.runtime.engine.Replicator;
 import dev.huck.runtime.env.BatchExecutor;
@@ -14,6 +14,7 @@ import dev.huck.runtime.request.ClientRequest;
 import dev.huck.runtime.request.ConnectedClients;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+
 /** What the state machine thread does in each batch: applies entries, publishes the new position, and lets its parts reply. */
 final class StateMachineLoop {
     final StateMachineComponents parts;
@@ -63,8 +64,7 @@ final class StateMachineLoop {
         appliedListener = listener;
     }
 
-    void applyEntries(
-            List<LogEntry> committed, List<? extends @Nullable ClientRequest @Nullable []> operations) {
+    void applyEntries(List<LogEntry> committed, List<? extends @Nullable ClientRequest @Nullable []> operations) {
         for (int i = 0; i < committed.size(); i++) {
             try {
                 Machine before = state.machine();

@@ -1,6 +1,5 @@
 package dev.huck.runtime.apply;
 
-import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Consistency;
@@ -9,6 +8,7 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.api.spi.ReplySink;
@@ -274,7 +274,8 @@ public final class StateMachineRunner implements RequestOutcomes {
 
     @Override
     public void relayReply(ClientRequest operation, long index, byte[] reply) {
-        inbox.execute(() -> parts.replyScheduler.leaderReplies.onLeaderReply((QueuedClientCommand) operation, index, reply));
+        inbox.execute(
+                () -> parts.replyScheduler.leaderReplies.onLeaderReply((QueuedClientCommand) operation, index, reply));
     }
 
     public Consistency defaultConsistency() {

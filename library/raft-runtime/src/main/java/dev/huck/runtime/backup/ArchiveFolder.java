@@ -31,7 +31,11 @@ import java.util.stream.Stream;
  * @param progress of all groups, read before the folder was listed
  */
 record ArchiveFolder(
-        BackupPath path, List<Backup> backups, List<ArchiveSegment> segments, long cluster, List<ArchiveProgress> progress) {
+        BackupPath path,
+        List<Backup> backups,
+        List<ArchiveSegment> segments,
+        long cluster,
+        List<ArchiveProgress> progress) {
     private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})-(0\\d{18})(?:\\.backup|-([0-9a-f]{16})\\.log)");
 
     // The first step of a listing backwards, in entries, and the growth of the further steps.

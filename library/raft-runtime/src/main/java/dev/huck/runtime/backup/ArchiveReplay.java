@@ -1,10 +1,9 @@
 package dev.huck.runtime.backup;
 
-import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.Result;
+import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.admin.RestorePoint;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.runtime.apply.LogReplayer;
@@ -127,7 +126,8 @@ final class ArchiveReplay {
             throws IOException {
         try (FileSystemDisk disk = new FileSystemDisk(folder);
                 SnapshotStore result = SnapshotStore.open(disk, 1)) {
-            return BackupPath.of(folder.resolve(run(machines, nodeCommands, result).name()));
+            return BackupPath.of(
+                    folder.resolve(run(machines, nodeCommands, result).name()));
         }
     }
 

@@ -55,8 +55,9 @@ record ArchiveSegment(BackupPath file, long first, long writer) {
      */
     long append(long offset, List<LogEntry> entries) throws IOException {
         long length;
-        try (FileChannel channel =
-                offset == 0 ? ArchiveFiles.create(file.local()) : FileChannel.open(file.local(), StandardOpenOption.WRITE)) {
+        try (FileChannel channel = offset == 0
+                ? ArchiveFiles.create(file.local())
+                : FileChannel.open(file.local(), StandardOpenOption.WRITE)) {
             if (channel.size() < offset) {
                 throw new NoSuchFileException(file.toString(), null, "its end was cut off");
             }

@@ -30,8 +30,9 @@ final class ArchivedOutcomes {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         records.forEach(record -> bytes.writeBytes(record.encode()));
         BackupPath file = fileOf(segment);
-        try (FileChannel channel =
-                file.exists() ? FileChannel.open(file.local(), StandardOpenOption.APPEND) : ArchiveFiles.create(file.local())) {
+        try (FileChannel channel = file.exists()
+                ? FileChannel.open(file.local(), StandardOpenOption.APPEND)
+                : ArchiveFiles.create(file.local())) {
             for (ByteBuffer rest = ByteBuffer.wrap(bytes.toByteArray()); rest.hasRemaining(); ) {
                 channel.write(rest);
             }

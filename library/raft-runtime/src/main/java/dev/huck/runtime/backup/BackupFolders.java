@@ -84,8 +84,7 @@ public final class BackupFolders {
             // A group that is dropped within its first second has no backup, and no restore needs one.
             if (!archive.backups().isEmpty()) {
                 groups.put(
-                        group.root().name()
-                                + (wasForced ? "/" + group.path().name() : ""),
+                        group.root().name() + (wasForced ? "/" + group.path().name() : ""),
                         () -> new OfflineArchiveInspector(archive));
             }
         }

@@ -27,7 +27,8 @@ abstract class BackupInspector implements NodeDirectory {
     }
 
     /** Verifies a backup file. If the file is damaged, reports a damage of the given part and returns null. */
-    static @Nullable SnapshotInfo check(BackupPath file, String name, String part, Consumer<NodeDirectory.Damage> damages) {
+    static @Nullable SnapshotInfo check(
+            BackupPath file, String name, String part, Consumer<NodeDirectory.Damage> damages) {
         try (Disk.File open = file.open()) {
             return BackupFile.check(open, name).info();
         } catch (CorruptSnapshotException e) {

@@ -35,7 +35,8 @@ record BackupMounts(Path table, Path mounts, Path directory) {
         Path real = realPath(folder);
         Path record = directory.resolve(RECORD);
         Set<String> mounted = above(real, mountPoints(mounts));
-        Set<String> recorded = above(real, BackupPath.of(record).readText().lines().toList());
+        Set<String> recorded =
+                above(real, BackupPath.of(record).readText().lines().toList());
         require(above(real, mountPoints(table)), mounted, "remove it from " + table);
         require(recorded, mounted, "delete " + record);
         if (!recorded.equals(mounted)) {

@@ -1,28 +1,28 @@
 package dev.huck.runtime.backup;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import dev.huck.raft.api.spi.BackupStore;
-import dev.huck.runtime.disk.ContentFile;
-import dev.huck.runtime.env.Disk;
-import dev.huck.runtime.disk.FileSystemDisk;
-import java.nio.file.Files;
 import dev.huck.raft.api.HuckException;
-import java.io.IOException;
-import java.time.Instant;
-import java.util.List;
-import java.nio.file.NoSuchFileException;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.util.Optional;
-import java.nio.file.Path;
-import dev.huck.runtime.disk.ReadOnlyDisk;
-import java.nio.charset.StandardCharsets;
+import dev.huck.raft.api.spi.BackupStore;
 import dev.huck.raft.api.spi.BackupStore.Item;
+import dev.huck.runtime.disk.ContentFile;
+import dev.huck.runtime.disk.FileSystemDisk;
+import dev.huck.runtime.disk.ReadOnlyDisk;
+import dev.huck.runtime.env.Disk;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.SeekableByteChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A file or folder of backups: a local path, or a key in a {@link BackupStore}. A store can't append or rename, and may charge for
@@ -142,11 +142,15 @@ public final class BackupPath implements Comparable<BackupPath> {
     }
 
     public boolean isDirectory() {
-        return store == null ? Files.isDirectory(path) : item().filter(Item::isFolder).isPresent();
+        return store == null
+                ? Files.isDirectory(path)
+                : item().filter(Item::isFolder).isPresent();
     }
 
     public boolean isRegularFile() {
-        return store == null ? Files.isRegularFile(path) : item().filter(item -> !item.isFolder()).isPresent();
+        return store == null
+                ? Files.isRegularFile(path)
+                : item().filter(item -> !item.isFolder()).isPresent();
     }
 
     long size() throws IOException {
@@ -154,7 +158,9 @@ public final class BackupPath implements Comparable<BackupPath> {
     }
 
     Instant modified() throws IOException {
-        return store == null ? Files.getLastModifiedTime(path).toInstant() : existingItem().modified();
+        return store == null
+                ? Files.getLastModifiedTime(path).toInstant()
+                : existingItem().modified();
     }
 
     /** Returns all files and folders within this folder, sorted. */

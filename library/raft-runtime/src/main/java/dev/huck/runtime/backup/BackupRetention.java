@@ -135,6 +135,8 @@ final class BackupRetention {
                 // Its writer has just finished.
             }
         }
-        temporaries.keySet().removeIf(seen -> seen.file().parent().equals(folder.absolute()) && !present.contains(seen));
+        temporaries
+                .keySet()
+                .removeIf(seen -> seen.file().parent().equals(folder.absolute()) && !present.contains(seen));
     }
 }

@@ -53,7 +53,8 @@ record BackupSet(BackupPath path) {
 
     /** Says why the shards' files are not of one moment; empty if they are, or if an earlier release has written them. */
     Optional<String> describeBusyShards() throws IOException {
-        return path.resolve(MANIFEST).readText()
+        return path.resolve(MANIFEST)
+                .readText()
                 .lines()
                 .filter(line -> line.startsWith(BUSY))
                 .map(
@@ -75,7 +76,8 @@ record BackupSet(BackupPath path) {
         } catch (CorruptSnapshotException damaged) {
             return null; // The check of the file reports that.
         }
-        List<String> owners = new String(manifest.readAllBytes(), StandardCharsets.ISO_8859_1).lines()
+        List<String> owners = new String(manifest.readAllBytes(), StandardCharsets.ISO_8859_1)
+                .lines()
                 .filter(line -> line.endsWith(identity))
                 .map(line -> line.substring(0, line.length() - identity.length()))
                 .toList();

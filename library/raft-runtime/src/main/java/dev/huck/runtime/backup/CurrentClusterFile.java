@@ -23,15 +23,15 @@ final class CurrentClusterFile {
                 .map(folder -> folder.name() + "\n")
                 .collect(Collectors.joining());
         BackupPath file = history.root().resolve(NAME);
-        if (folders.size() > History.all(history.root(), history.cluster()).size()
-                && !text.equals(file.readText())) {
+        if (folders.size() > History.all(history.root(), history.cluster()).size() && !text.equals(file.readText())) {
             file.writeText(text);
         }
     }
 
     /** Chooses among the archives of several clusters; empty if the file is missing or outdated. */
     static Optional<ArchiveFolder> choose(BackupPath root, List<ArchiveFolder> clusters) throws IOException {
-        List<BackupPath> known = root.resolve(NAME).readText()
+        List<BackupPath> known = root.resolve(NAME)
+                .readText()
                 .lines()
                 .filter(line -> line.matches("[0-9a-f]{16}"))
                 .map(root::resolve)

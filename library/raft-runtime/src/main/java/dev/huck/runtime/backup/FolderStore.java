@@ -77,7 +77,9 @@ public final class FolderStore implements BackupStore, BackupStoreProvider {
     public boolean write(String key, long size, Content content) throws IOException {
         Path folder = Objects.requireNonNull(fileOf(key).getParent());
         ArchiveFiles.createFolders(folder);
-        Path temporary = BackupRetention.temporaryFile(BackupPath.of(folder), ThreadLocalRandom.current().nextLong()).local();
+        Path temporary = BackupRetention.temporaryFile(
+                        BackupPath.of(folder), ThreadLocalRandom.current().nextLong())
+                .local();
         try {
             copy(new ContentFile(size, content), temporary);
             rename(temporary, fileOf(key));

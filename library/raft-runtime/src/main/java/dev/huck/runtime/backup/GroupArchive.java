@@ -31,7 +31,8 @@ record GroupArchive(BackupPath home, String name, long id, long clusterId) {
     /** Returns the default group's folder, given the folder of any group. */
     static BackupPath homeOf(BackupPath archive) {
         BackupPath group = archive.parent();
-        return group.parent().name().equals(PARENT) && GROUP.matcher(group.name()).matches()
+        return group.parent().name().equals(PARENT)
+                        && GROUP.matcher(group.name()).matches()
                 ? group.parent().parent()
                 : archive;
     }
@@ -83,8 +84,7 @@ record GroupArchive(BackupPath home, String name, long id, long clusterId) {
     static boolean hasReplicas(BackupPath archive) throws IOException {
         return archive.isDirectory()
                 && archive.withPrefix("replica-").stream()
-                        .anyMatch(file -> REPLICA.matcher(file.name())
-                                .matches());
+                        .anyMatch(file -> REPLICA.matcher(file.name()).matches());
     }
 
     /** Whether this is the archive of a group that a directory lists. */

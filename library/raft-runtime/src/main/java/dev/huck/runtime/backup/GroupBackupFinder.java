@@ -151,7 +151,9 @@ public final class GroupBackupFinder {
             throw e.forOneGroup();
         }
         if (end.loss() != null
-                && (archive == null || RestorePlan.partialFile(archive.home(), archive.name()).notExists())) {
+                && (archive == null
+                        || RestorePlan.partialFile(archive.home(), archive.name())
+                                .notExists())) {
             throw new IOException(end.loss() + ". Add the files of another node, or add BEFORE " + end.time());
         }
         String doubt = end.doubt();
@@ -181,13 +183,15 @@ public final class GroupBackupFinder {
     }
 
     /** Whether a group is restored from its archive within the default group's folder. */
-    static boolean usesArchive(BackupPath home, GroupDirectory directory, GroupRecord group, @Nullable RestorePoint point)
+    static boolean usesArchive(
+            BackupPath home, GroupDirectory directory, GroupRecord group, @Nullable RestorePoint point)
             throws IOException {
         GroupArchive archive = GroupArchive.of(home, group);
         return group.source() == null
                 && (group.isReady() || point == null)
                 && (archive.isCurrent(directory)
-                        || (archive.path().exists() && RestorePlan.partialFile(home, group.name()).exists()));
+                        || (archive.path().exists()
+                                && RestorePlan.partialFile(home, group.name()).exists()));
     }
 
     /**

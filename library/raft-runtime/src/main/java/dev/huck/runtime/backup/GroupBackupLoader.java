@@ -1,7 +1,5 @@
 package dev.huck.runtime.backup;
 
-import java.util.List;
-import java.nio.file.Path;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.HuckException;
@@ -18,6 +16,8 @@ import dev.huck.runtime.process.ProductionEnvironment;
 import dev.huck.runtime.snapshot.file.BackupFile;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;

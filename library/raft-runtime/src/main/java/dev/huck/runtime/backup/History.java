@@ -43,9 +43,7 @@ record History(BackupPath root, long cluster, long number) {
         return !root.isInStore() && root.notExists()
                 ? List.of()
                 : root.list().stream()
-                        .filter(child -> FOLDER.matcher(child.name())
-                                        .matches()
-                                && child.isDirectory())
+                        .filter(child -> FOLDER.matcher(child.name()).matches() && child.isDirectory())
                         .toList();
     }
 
@@ -74,8 +72,7 @@ record History(BackupPath root, long cluster, long number) {
             History current = current(folder.parent(), home.cluster());
             List<BackupPath> abandoned =
                     current.abandoned().stream().map(History::folder).toList();
-            String reason =
-                    current.folder().resolve(REASON).readText().strip();
+            String reason = current.folder().resolve(REASON).readText().strip();
             String why = "the cluster was rolled back" + (reason.isEmpty() ? "" : " (" + reason + ")");
             if (abandoned.contains(folder)) {
                 return Optional.of(

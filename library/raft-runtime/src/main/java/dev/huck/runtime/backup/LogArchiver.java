@@ -170,9 +170,7 @@ final class LogArchiver {
     /** Detects a virtual machine that was rolled back together with its memory, and so has not started again. */
     private boolean hasSegmentGrown() throws IOException {
         try {
-            return segment != null
-                    && !mayHaveTail
-                    && segment.segment().file().size() > segmentBytes;
+            return segment != null && !mayHaveTail && segment.segment().file().size() > segmentBytes;
         } catch (NoSuchFileException e) {
             return false;
         }

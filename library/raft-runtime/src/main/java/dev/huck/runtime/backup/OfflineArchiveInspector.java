@@ -174,7 +174,8 @@ final class OfflineArchiveInspector extends BackupInspector {
 
     /** Whether no backup before an entry is left. The retention deletes backups before the log that follows them. */
     private boolean hasExpired(long index) {
-        return archive.backups().stream().noneMatch(backup -> backup.index() < index && backup.file().exists());
+        return archive.backups().stream()
+                .noneMatch(backup -> backup.index() < index && backup.file().exists());
     }
 
     /** Returns the index after the oldest backup; no restore reads an earlier entry. */

@@ -3,7 +3,6 @@ package dev.huck.runtime.backup;
 import dev.huck.runtime.entry.Checksums;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

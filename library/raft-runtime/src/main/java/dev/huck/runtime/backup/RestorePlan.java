@@ -1,7 +1,7 @@
 package dev.huck.runtime.backup;
 
-import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.Groups;
+import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.admin.RestorePoint;
 import dev.huck.runtime.disk.IoErrors;
 import dev.huck.runtime.entry.LoggedEntryDecoder;
@@ -184,7 +184,8 @@ final class RestorePlan {
         shards.entrySet()
                 .removeIf(end -> !isShard(end.getKey())
                         || isIncomplete(end.getValue())
-                        || (!end.getValue().reachesPoint() && partialFile(home.path(), end.getKey()).exists()));
+                        || (!end.getValue().reachesPoint()
+                                && partialFile(home.path(), end.getKey()).exists()));
         return new ShardEnds(shards, target, point != null);
     }
 

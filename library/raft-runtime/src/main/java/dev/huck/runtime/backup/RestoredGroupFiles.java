@@ -1,8 +1,8 @@
 package dev.huck.runtime.backup;
 
-import java.io.InputStream;
 import dev.huck.runtime.disk.FileSystemDisk;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -74,7 +74,11 @@ public final class ScheduledBackups implements Backups {
      * @param runner of the default group
      */
     public ScheduledBackups(
-            BackupPath root, ProcessResources host, ClusterAdmin admin, SnapshotStore snapshots, StateMachineRunner runner) {
+            BackupPath root,
+            ProcessResources host,
+            ClusterAdmin admin,
+            SnapshotStore snapshots,
+            StateMachineRunner runner) {
         this.wallNanos = host.clock()::agreedNanos;
         this.root = root;
         this.options = host.options();

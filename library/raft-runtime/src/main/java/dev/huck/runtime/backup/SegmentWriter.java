@@ -14,7 +14,8 @@ interface SegmentWriter {
                 ? new InStore(
                         segment,
                         new GrowingObject(log.store(), log.key()),
-                        new GrowingObject(log.store(), ArchivedOutcomes.fileOf(segment).key()))
+                        new GrowingObject(
+                                log.store(), ArchivedOutcomes.fileOf(segment).key()))
                 : new InFolder(segment);
     }
 

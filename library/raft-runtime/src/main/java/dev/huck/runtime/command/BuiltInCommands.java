@@ -1,5 +1,6 @@
 package dev.huck.runtime.command;
 
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -10,7 +11,6 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.spi.LiveSetting;
 import dev.huck.runtime.catalog.CommandCatalog;
 import dev.huck.runtime.connection.BuiltInCommandHandler;
@@ -158,8 +158,7 @@ public final class BuiltInCommands implements BuiltInCommandTable {
         config.declare(table);
         new DiagnosticCommands(counters.slowLog, host.budget(), host.heap()).declare(table);
         table.group("server");
-        new ServerLifecycleCommands(
-                        env, options.programVersion().orElseGet(HuckVersion::get), clients, shutdown)
+        new ServerLifecycleCommands(env, options.programVersion().orElseGet(HuckVersion::get), clients, shutdown)
                 .declare(table);
         new AclCommands(this::catalog, new AclFileCommands(env), env::objectionToUser).declare(table);
         table.group("pubsub");

@@ -1,5 +1,6 @@
 package dev.huck.runtime.command;
 
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -9,7 +10,6 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.admin.GroupInfo;
-import dev.huck.raft.api.Arity;
 import dev.huck.runtime.comparison.StateComparer;
 import dev.huck.runtime.connection.BuiltInCommandHandler;
 import dev.huck.runtime.connection.GroupChannel;

@@ -1,12 +1,12 @@
 package dev.huck.runtime.command;
 
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.admin.MembershipChange;
-import dev.huck.raft.api.Arity;
 import dev.huck.runtime.cluster.Member;
 import dev.huck.runtime.connection.BuiltInCommandHandler;
 import dev.huck.runtime.connection.GroupChannel;

@@ -1,5 +1,6 @@
 package dev.huck.runtime.command;
 
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.ClusterHealth;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -11,7 +12,6 @@ import dev.huck.raft.api.admin.GroupInfo;
 import dev.huck.raft.api.admin.GroupPlacement;
 import dev.huck.raft.api.admin.GroupRestore;
 import dev.huck.raft.api.admin.RestorePoint;
-import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.spi.BackupStore;
 import dev.huck.runtime.connection.BuiltInCommandHandler;
 import dev.huck.runtime.connection.GroupChannel;

@@ -1,10 +1,10 @@
 package dev.huck.runtime.command;
 
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.admin.MembershipChange;
-import dev.huck.raft.api.Arity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;

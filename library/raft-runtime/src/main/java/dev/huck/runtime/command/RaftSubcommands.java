@@ -1,5 +1,6 @@
 package dev.huck.runtime.command;
 
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
@@ -9,7 +10,6 @@ import dev.huck.raft.api.admin.ConfigurationInfo;
 import dev.huck.raft.api.admin.MemberInfo;
 import dev.huck.raft.api.admin.MembershipChange;
 import dev.huck.raft.api.admin.NodeStatus;
-import dev.huck.raft.api.Arity;
 import dev.huck.runtime.connection.BuiltInCommandHandler;
 import dev.huck.runtime.connection.GroupChannel;
 import dev.huck.runtime.engine.ClusterAdmin;

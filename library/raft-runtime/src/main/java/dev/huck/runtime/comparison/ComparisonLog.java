@@ -8,7 +8,8 @@ import dev.huck.runtime.request.ReadBarrier;
 import java.util.concurrent.CompletionStage;
 
 /** Gives the {@link StateComparer} access to the group's log. */
-public record ComparisonLog(Proposer proposer, ReadBarrier barrier, ConnectedClients clients) implements StateComparer.Log {
+public record ComparisonLog(Proposer proposer, ReadBarrier barrier, ConnectedClients clients)
+        implements StateComparer.Log {
     @Override
     public boolean isLeader() {
         return proposer.state().isLeader();

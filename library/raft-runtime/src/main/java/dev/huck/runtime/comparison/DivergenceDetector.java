@@ -176,8 +176,7 @@ public final class DivergenceDetector {
         }
         Configuration configuration = state.configuration();
         if (state.outOfServiceError() == null && digest.index() > 0 && configuration.member(self) != null) {
-            DigestReport report = new DigestReport(
-                    self, digest.index(), digest.value(), clock.getAsLong());
+            DigestReport report = new DigestReport(self, digest.index(), digest.value(), clock.getAsLong());
             forEachPeer(configuration, member -> channel.send(member.address(), member.storeId(), report));
         }
         boolean isIdle = slowsDownWhenIdle && digest.index() == reportedIndex && reportedIndex > 0;

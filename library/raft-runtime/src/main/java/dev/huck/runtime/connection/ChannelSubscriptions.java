@@ -1,8 +1,8 @@
 package dev.huck.runtime.connection;
 
-import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.runtime.apply.StateMachineRunner;
 import dev.huck.runtime.group.directory.RedisClusterNode;

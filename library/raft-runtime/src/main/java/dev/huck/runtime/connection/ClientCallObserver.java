@@ -1,8 +1,8 @@
 package dev.huck.runtime.connection;
 
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
-import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.runtime.entry.SessionTag;
 import dev.huck.runtime.machine.CurrentStateMachineHolder;

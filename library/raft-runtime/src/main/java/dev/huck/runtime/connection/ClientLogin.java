@@ -1,9 +1,10 @@
 package dev.huck.runtime.connection;
 
-import java.util.function.BooleanSupplier;
 import dev.huck.runtime.user.ConnectionPrincipal;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+
 /** The user of one client. Changed on the connection's thread only; any thread may ask for the user. */
 final class ClientLogin {
     private final StartupAdmission admission;
@@ -16,7 +17,10 @@ final class ClientLogin {
      * @param principal null to grant all permissions
      * @param onChange receives each new user
      */
-    ClientLogin(SharedConnectionContext context, @Nullable ConnectionPrincipal principal, Consumer<ConnectionPrincipal> onChange) {
+    ClientLogin(
+            SharedConnectionContext context,
+            @Nullable ConnectionPrincipal principal,
+            Consumer<ConnectionPrincipal> onChange) {
         this.principal = principal;
         this.onChange = onChange;
         this.admission = new StartupAdmission(context, principal == null, this::setPrincipal);

@@ -1,7 +1,5 @@
 package dev.huck.runtime.connection;
 
-import dev.huck.raft.api.redis.RedisHooks;
-import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.common.PermissionHolder;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -11,6 +9,8 @@ import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.redis.RedisHooks;
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.api.spi.Session;
@@ -35,8 +35,7 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain ClientChannels channels}. Those are a single channel until the client needs a second group. Connection's
  * thread only, unless stated otherwise.
  */
-public final class ClientSession
-        implements RedisSession, ConnectionMemoryView, ConnectionRegistry.RegisteredSession {
+public final class ClientSession implements RedisSession, ConnectionMemoryView, ConnectionRegistry.RegisteredSession {
     private static final String NO_TRACKING_ERROR =
             "ERR client side caching is not supported by this application: CLIENT TRACKING can only be OFF";
 
@@ -49,6 +48,7 @@ public final class ClientSession
 
     /** Null if the client stays in its group. */
     private final @Nullable RouterFactory routers;
+
     private final ClientLogin login;
     private final SessionAudit audit;
     private final RefusedSelection selection = new RefusedSelection();
@@ -168,7 +168,8 @@ public final class ClientSession
             return;
         }
         String group = lookup.selectedGroup();
-        ClientChannels to = channels(group != null && !group.equals(context.group().name()) && !home.collects(command));
+        ClientChannels to =
+                channels(group != null && !group.equals(context.group().name()) && !home.collects(command));
         if (lookup.isBuiltIn() && ReadOptionsSyntax.isChange(command)) {
             changeReadOptions(command);
         }
@@ -487,7 +488,10 @@ public final class ClientSession
             throw new CommandException("ERR SELECT is not allowed in cluster mode");
         }
         Machine machine = current.machine();
-        boolean exists = database == 0 || (database > 0 && machine != null && database < RedisHooks.of(machine).databases());
+        boolean exists = database == 0
+                || (database > 0
+                        && machine != null
+                        && database < RedisHooks.of(machine).databases());
         if (exists) {
             selection.setDatabaseRefused(false);
             settings = settings.withDatabase(database);

@@ -1,8 +1,8 @@
 package dev.huck.runtime.connection;
 
 import dev.huck.raft.api.Command;
-import java.util.function.UnaryOperator;
 import dev.huck.raft.api.CommandSpec;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**

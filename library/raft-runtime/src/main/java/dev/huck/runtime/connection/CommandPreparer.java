@@ -27,7 +27,7 @@ import org.slf4j.Logger;
  * place of the original command. A task may take long, so a connection shares its worker thread with few other
  * connections. State machine thread only, unless stated otherwise.
  */
-public final class CommandPreparer {
+final class CommandPreparer {
     private static final Logger LOG = EngineLogger.of(CommandPreparer.class);
     private static final int THREADS = 16;
     /** A prepared command may need preparation again, up to this depth. */

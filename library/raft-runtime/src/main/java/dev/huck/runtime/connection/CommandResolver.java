@@ -33,7 +33,10 @@ final class CommandResolver {
 
     /** Resolves a command that has been looked up. */
     ResolvedCommand resolve(
-            Command command, CommandLookup lookup, @Nullable ConnectionPrincipal user, Predicate<Command> isInTransaction) {
+            Command command,
+            CommandLookup lookup,
+            @Nullable ConnectionPrincipal user,
+            Predicate<Command> isInTransaction) {
         CommandSpec spec = specOf(command, lookup);
         boolean isLimited = user != null && !user.hasAllPermissions();
         return new ResolvedCommand(

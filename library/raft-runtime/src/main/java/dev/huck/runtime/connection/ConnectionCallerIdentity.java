@@ -1,11 +1,11 @@
 package dev.huck.runtime.connection;
 
-import dev.huck.raft.api.redis.RedisCaller;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.redis.RedisCaller;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.runtime.apply.StateMachineRunner;
 import dev.huck.runtime.entry.SessionId;

@@ -1,7 +1,7 @@
 package dev.huck.runtime.connection;
 
-import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Client;
+import dev.huck.raft.api.redis.RedisSession;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package dev.huck.runtime.connection;
 
-import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.ReadOptions;
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.runtime.user.ConnectionPrincipal.Login;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,5 @@
 package dev.huck.runtime.connection;
 
-import dev.huck.raft.api.redis.RedisCaller;
-import dev.huck.raft.api.redis.RedisHooks;
-import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
@@ -10,6 +7,9 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.redis.RedisCaller;
+import dev.huck.raft.api.redis.RedisHooks;
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.runtime.apply.StateMachineRunner;
@@ -272,15 +272,15 @@ public final class GroupChannel implements ClientChannels, ForwardedClient, Conn
     /** Whether the state machine would queue or reject the command, because this channel has a transaction. */
     boolean collects(Command command) {
         try {
-            return caller.attachment() != null
-                    && isQueuedByMachine(command, lookUp(command));
+            return caller.attachment() != null && isQueuedByMachine(command, lookUp(command));
         } catch (CommandException e) {
             return true;
         }
     }
 
     private boolean isQueuedByMachine(Command command, CommandLookup lookup) {
-        return !lookup.hasFlag("never_queued") && RedisHooks.of(context.machine()).takes(caller, command);
+        return !lookup.hasFlag("never_queued")
+                && RedisHooks.of(context.machine()).takes(caller, command);
     }
 
     private void refuse(Command command, CommandLookup lookup, String refusal) {

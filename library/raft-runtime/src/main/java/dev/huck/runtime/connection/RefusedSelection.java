@@ -58,9 +58,6 @@ public final class RefusedSelection {
         if (isGroupRefused || isLoginRefused) {
             return GROUP_ERROR;
         }
-        return SessionTag.isTagged(command)
-                        || !lookup.isFound()
-                ? DATABASE_ERROR
-                : null;
+        return SessionTag.isTagged(command) || !lookup.isFound() ? DATABASE_ERROR : null;
     }
 }

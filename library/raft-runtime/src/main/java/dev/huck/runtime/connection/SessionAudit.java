@@ -1,7 +1,7 @@
 package dev.huck.runtime.connection;
 
-import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.runtime.logging.AuditLog;
 import dev.huck.runtime.logging.AuditLog.Actor;
 import dev.huck.runtime.logging.RedactedCommand;
@@ -45,7 +45,8 @@ final class SessionAudit {
             return null;
         }
         Command command = resolved.command();
-        boolean hasNoReply = command.name().equals("shutdown") && resolved.lookup().isBuiltIn();
+        boolean hasNoReply =
+                command.name().equals("shutdown") && resolved.lookup().isBuiltIn();
         Actor actor = new Actor(user, connection.remote(), forwardedFor, group, database);
         PendingLine line = new PendingLine(actor, RedactedCommand.of(command), isQueued || hasNoReply);
         pending.add(line);

@@ -1,7 +1,7 @@
 package dev.huck.runtime.entry;
 
-import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.admin.MemberInfo;
 import dev.huck.raft.api.spi.LogEntry;
 import java.time.Instant;
@@ -41,7 +41,11 @@ public final class LoggedEntryDecoder {
     }
 
     private static NodeDirectory.Entry intact(
-            LogEntry entry, NodeDirectory.Entry.Type type, Instant time, List<Command> commands, List<MemberInfo> members) {
+            LogEntry entry,
+            NodeDirectory.Entry.Type type,
+            Instant time,
+            List<Command> commands,
+            List<MemberInfo> members) {
         return new NodeDirectory.Entry(entry.index(), entry.term(), type, time, commands, members, "");
     }
 
@@ -52,6 +56,7 @@ public final class LoggedEntryDecoder {
     }
 
     public static NodeDirectory.Entry damaged(long index, String what) {
-        return new NodeDirectory.Entry(index, 0, NodeDirectory.Entry.Type.DAMAGED, Instant.EPOCH, List.of(), List.of(), what);
+        return new NodeDirectory.Entry(
+                index, 0, NodeDirectory.Entry.Type.DAMAGED, Instant.EPOCH, List.of(), List.of(), what);
     }
 }

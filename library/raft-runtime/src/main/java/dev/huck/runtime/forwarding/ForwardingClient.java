@@ -287,9 +287,7 @@ public final class ForwardingClient {
     private void sendExpectedAnswers() {
         long now = environment.nanoTime();
         long usual = REMINDER_HEARTBEATS * heartbeatNanos();
-        if (link != 0
-                && now - remindedAt >= usual
-                && (!blocked.isEmpty() || isLate(now - usual))) {
+        if (link != 0 && now - remindedAt >= usual && (!blocked.isEmpty() || isLate(now - usual))) {
             remindedAt = now;
             List<Long> others = order.stream().filter(sent::containsKey).toList();
             send.accept(new ForwardingMessage.OutstandingCommands(

@@ -28,7 +28,7 @@ import java.util.concurrent.Executor;
  * The leader's proxies for the clients on one forwarding link. Each connection of the follower gets its own proxy, so the connection's
  * commands keep their order. Runs only on the event-loop thread, unless stated otherwise.
  */
-public final class ProxyClients {
+final class ProxyClients {
     /** A reply up to this size is always passed on, however large the preceding replies were. */
     public static final long SHORT_REPLY_BYTES = 64 << 10;
 

@@ -49,8 +49,7 @@ record ClusterGroups(GroupHost host) implements Groups {
 
     @Override
     public CompletionStage<Void> restore(String name, GroupRestore restore) {
-        String refusal = restore.backup().map(PathNames::refusalForBackup)
-                .orElse(null);
+        String refusal = restore.backup().map(PathNames::refusalForBackup).orElse(null);
         return refusal == null
                 ? change(admin -> admin.restore(name, restore))
                 : CompletableFuture.failedFuture(new HuckException.Rejected("ERR " + refusal));

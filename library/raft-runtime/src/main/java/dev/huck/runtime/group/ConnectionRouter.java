@@ -1,6 +1,5 @@
 package dev.huck.runtime.group;
 
-import dev.huck.runtime.connection.CommandLookup;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Machine;
@@ -8,6 +7,7 @@ import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.runtime.connection.ClientSession;
+import dev.huck.runtime.connection.CommandLookup;
 import dev.huck.runtime.connection.ConnectionSettings;
 import dev.huck.runtime.connection.GroupChannel;
 import dev.huck.runtime.connection.GroupRouter;
@@ -160,13 +160,13 @@ final class ConnectionRouter implements GroupRouter {
         return null;
     }
 
-    private void route(RoutedCommand request, Command command, CommandLookup lookup, boolean isQueued, boolean mayBeSubscribed) {
+    private void route(
+            RoutedCommand request, Command command, CommandLookup lookup, boolean isQueued, boolean mayBeSubscribed) {
         String group = isQueued ? null : lookup.selectedGroup();
         if (group != null) {
             // Commands for a shard must not be overtaken through the route that the selection opens.
             shardRoutes.afterEarlierCommands(() -> select(request, group));
-        } else if (isSelectionRefused
-                && RefusedSelection.concernsGroup(command, lookup)) {
+        } else if (isSelectionRefused && RefusedSelection.concernsGroup(command, lookup)) {
             request.fail(RefusedSelection.GROUP_ERROR);
         } else if (isSharded()) {
             shards.route(request, command, lookup);
@@ -195,7 +195,8 @@ final class ConnectionRouter implements GroupRouter {
 
     private boolean isForDefaultGroup(Command command, boolean mayBeSubscribed) {
         // A subscriber's PING has another reply, which only the subscriber's group knows.
-        return NodeCommands.includes(command, selected.prototype()) && !(mayBeSubscribed && command.name().equals("ping"));
+        return NodeCommands.includes(command, selected.prototype())
+                && !(mayBeSubscribed && command.name().equals("ping"));
     }
 
     /** Lets the default group check the permission and the name. Later commands wait for the outcome. */

@@ -1,8 +1,8 @@
 package dev.huck.runtime.group;
 
-import dev.huck.raft.api.redis.RedisHooks;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.redis.RedisHooks;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +19,9 @@ final class NodeCommands {
             case "config" ->
                 command.count() < 2
                         || selected == null
-                        || !RedisHooks.of(selected).settings().containsKey(command.string(1).toLowerCase(Locale.ROOT));
+                        || !RedisHooks.of(selected)
+                                .settings()
+                                .containsKey(command.string(1).toLowerCase(Locale.ROOT));
             default -> false;
         };
     }

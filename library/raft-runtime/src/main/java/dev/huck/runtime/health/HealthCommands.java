@@ -1,5 +1,6 @@
 package dev.huck.runtime.health;
 
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.ClusterHealth;
 import dev.huck.raft.api.ClusterHealth.GroupHealth;
 import dev.huck.raft.api.ClusterHealth.NodeHealth;
@@ -9,7 +10,6 @@ import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.admin.NodeProblem;
-import dev.huck.raft.api.Arity;
 import dev.huck.runtime.connection.BuiltInCommandHandler;
 import dev.huck.runtime.connection.GroupChannel;
 import dev.huck.runtime.user.AclUser;

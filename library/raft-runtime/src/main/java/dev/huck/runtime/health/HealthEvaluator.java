@@ -182,8 +182,9 @@ final class HealthEvaluator {
     private boolean hasWorkingLeader(ReplicaState named, Map<String, ReplicaState> replicas) {
         Predicate<String> follows = node -> {
             ReplicaState replica = replicas.get(node);
-            return replica != null && hasSameLeader(replica, named)
-                            && !(node.equals(named.leader()) && replica.condition() == Condition.FAILING);
+            return replica != null
+                    && hasSameLeader(replica, named)
+                    && !(node.equals(named.leader()) && replica.condition() == Condition.FAILING);
         };
         return follows.test(named.leader()) && isMajority(named.voters(), follows);
     }

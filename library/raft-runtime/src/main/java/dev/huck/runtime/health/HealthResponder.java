@@ -41,8 +41,7 @@ final class HealthResponder {
     /** Returns the other members. */
     static List<MemberInfo> peers(NodeStatus status) {
         return status.members().stream()
-                .filter(member ->
-                        !member.id().equals(status.id()))
+                .filter(member -> !member.id().equals(status.id()))
                 .toList();
     }
 

@@ -91,12 +91,6 @@ final class LinkMonitor {
         }
     }
 
-    /** Whether a member has sent its report, and has missed no poll since. */
-    boolean isAnswering(MemberInfo peer) {
-        Link link = linkTo(peer.storeId());
-        return link.understandsProbes && link.missedPolls == 0;
-    }
-
     /** Whether a member has answered at or after a time. */
     boolean hasAnsweredSince(MemberInfo peer, long time) {
         return linkTo(peer.storeId()).answeredAt - time >= 0;

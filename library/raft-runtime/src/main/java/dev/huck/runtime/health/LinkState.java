@@ -1,7 +1,7 @@
 package dev.huck.runtime.health;
 
 /** What a node knows about the round trip to another member. Frames contain the constants' positions. */
-public enum LinkState {
+enum LinkState {
     /** The member has answered just now. */
     CONFIRMED,
     /** The member has answered the last poll, some time ago. */

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a node tells the members that poll it.
  *
- * @param details null from a node of an earlier release, which reports only its replicas
+ * @param details null in a request
  * @param links by the id of the other member
- * @param program null from a node of an earlier release
+ * @param program null in a request
  */
 public record NodeReport(
         List<ReplicaState> replicas,
@@ -39,7 +39,7 @@ public record NodeReport(
         return new NodeReport(replicas, details, problems, states, program);
     }
 
-    /** Returns the report of a node of an earlier release. */
+    /** Returns a report without details. */
     static NodeReport of(List<ReplicaState> replicas) {
         return new NodeReport(replicas, null, List.of(), Map.of(), null);
     }

@@ -25,6 +25,7 @@ final class Poll {
 
     /** The ids of the nodes whose replies have come only through another node. */
     final Set<String> indirect = new HashSet<>();
+
     int timeouts;
 
     Poll(long number, long beganAt, NodeStatus status, List<CompletableFuture<ClusterHealth>> callers) {

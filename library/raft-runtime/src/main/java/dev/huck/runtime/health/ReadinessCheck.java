@@ -1,5 +1,6 @@
 package dev.huck.runtime.health;
 
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
@@ -10,7 +11,6 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.admin.NodeStatus;
 import dev.huck.raft.api.admin.Role;
-import dev.huck.raft.api.Arity;
 import dev.huck.runtime.apply.StateMachineRunner;
 import dev.huck.runtime.connection.BuiltInCommandHandler;
 import dev.huck.runtime.engine.ClusterAdmin;

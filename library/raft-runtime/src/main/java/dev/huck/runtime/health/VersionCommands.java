@@ -1,12 +1,12 @@
 package dev.huck.runtime.health;
 
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.admin.NodeStatus;
 import dev.huck.raft.api.admin.VersionStatus;
-import dev.huck.raft.api.Arity;
 import dev.huck.runtime.connection.BuiltInCommandHandler;
 import dev.huck.runtime.connection.GroupChannel;
 import dev.huck.runtime.engine.ClusterHealthSource;

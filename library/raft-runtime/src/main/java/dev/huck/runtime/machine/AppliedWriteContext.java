@@ -1,10 +1,10 @@
 package dev.huck.runtime.machine;
 
-import dev.huck.raft.api.CommandException;
-import dev.huck.raft.api.redis.RedisWriteContext;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.redis.RedisWriteContext;
 import dev.huck.runtime.blocking.state.BlockedCommand;
 import dev.huck.runtime.blocking.state.PendingSignals;
 import dev.huck.runtime.entry.CommandPosition;

@@ -1,9 +1,9 @@
 package dev.huck.runtime.machine;
 
-import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Groups;
+import dev.huck.raft.api.WriteContext;
 import dev.huck.runtime.user.AclDenial;
 import dev.huck.runtime.user.AclRuleException;
 import dev.huck.runtime.user.AclRuleParser;

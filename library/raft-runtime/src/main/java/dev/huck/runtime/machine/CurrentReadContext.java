@@ -1,7 +1,7 @@
 package dev.huck.runtime.machine;
 
-import dev.huck.raft.api.redis.RedisReadContext;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.redis.RedisReadContext;
 import java.time.Duration;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;

@@ -1,7 +1,5 @@
 package dev.huck.runtime.machine;
 
-import java.util.Objects;
-import java.util.stream.Stream;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
@@ -17,8 +15,10 @@ import dev.huck.runtime.process.ProcessResources;
 import dev.huck.runtime.request.InternalClients;
 import dev.huck.runtime.user.Latin1Strings;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**

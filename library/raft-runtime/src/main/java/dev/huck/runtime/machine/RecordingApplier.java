@@ -1,7 +1,5 @@
 package dev.huck.runtime.machine;
 
-import dev.huck.raft.api.redis.RedisApplier;
-import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Mutation;
@@ -10,6 +8,7 @@ import dev.huck.raft.api.ReadHandler;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Responder;
 import dev.huck.raft.api.WriteHandler;
+import dev.huck.raft.api.redis.RedisApplier;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
 import java.util.concurrent.Callable;

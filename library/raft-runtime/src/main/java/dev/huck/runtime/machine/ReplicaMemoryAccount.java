@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /** Measures what one replica holds in the heap, shortly after it has applied entries. State machine thread only, unless stated otherwise. */
-public final class ReplicaMemoryAccount implements MemoryAccounts.Replica {
+final class ReplicaMemoryAccount implements MemoryAccounts.Replica {
     private static final long SAMPLE_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final String group;

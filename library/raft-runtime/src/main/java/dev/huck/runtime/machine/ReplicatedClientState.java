@@ -1,6 +1,5 @@
 package dev.huck.runtime.machine;
 
-import java.io.DataOutput;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.runtime.blocking.state.BlockedCommand;
 import dev.huck.runtime.blocking.state.BlockedCommandTable;
@@ -14,6 +13,7 @@ import dev.huck.runtime.session.SessionTableSnapshot;
 import dev.huck.runtime.user.AclUserTable;
 import dev.huck.runtime.user.AppliedAclUserTable;
 import java.io.DataInput;
+import java.io.DataOutput;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package dev.huck.runtime.machine;
 
-import dev.huck.raft.api.SchemaAware;
 import dev.huck.common.RewordedException;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.DroppedTickHandler;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Responder;
+import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.TimeCorrection;
 import dev.huck.raft.api.WriteHandler;
 import dev.huck.raft.api.internal.MissingArgumentException;
@@ -303,7 +303,8 @@ public final class WriteExecutor {
     private static boolean runCorrection(Machine machine, AppliedWriteContext context, TimeCorrection correction)
             throws StateMachineFault {
         try {
-            TimeCorrection.Handler handler = machine.capability(TimeCorrection.Handler.class).orElse(null);
+            TimeCorrection.Handler handler =
+                    machine.capability(TimeCorrection.Handler.class).orElse(null);
             if (handler != null) {
                 handler.timeCorrected(context, correction);
             }
@@ -362,7 +363,9 @@ public final class WriteExecutor {
     /** Before 1.0, a node did not see the timers of a wrapped service, so they count only once a schema is recorded. */
     @SuppressWarnings("ReferenceEquality") // A wrapper may pass equals on.
     private boolean recordsTimers(Machine machine, SchemaAware timers) {
-        return timers == machine || !recordedSchema.get().isEmpty() || timers.schema().isEmpty();
+        return timers == machine
+                || !recordedSchema.get().isEmpty()
+                || timers.schema().isEmpty();
     }
 
     private String reportMissingWrite(Command command, long index) {

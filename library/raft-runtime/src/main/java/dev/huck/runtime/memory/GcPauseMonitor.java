@@ -22,7 +22,8 @@ public final class GcPauseMonitor {
 
     private record CollectionTotals(long count, long millis) {}
 
-    public GcPauseMonitor(Supplier<List<GarbageCollectorMXBean>> collectors, Duration electionTimeout, Consumer<String> log) {
+    public GcPauseMonitor(
+            Supplier<List<GarbageCollectorMXBean>> collectors, Duration electionTimeout, Consumer<String> log) {
         this.collectors = collectors;
         this.electionTimeoutMillis = electionTimeout.toMillis();
         this.log = log;

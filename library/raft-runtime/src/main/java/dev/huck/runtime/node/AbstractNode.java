@@ -1,8 +1,5 @@
 package dev.huck.runtime.node;
 
-import dev.huck.raft.api.admin.MemberReport;
-import java.util.Optional;
-import dev.huck.raft.api.admin.PastEvent;
 import dev.huck.common.DeadlockCheckedFuture;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.ClusterHealth;
@@ -18,8 +15,10 @@ import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.ProblemEvent;
 import dev.huck.raft.api.VersionRange;
+import dev.huck.raft.api.admin.MemberReport;
 import dev.huck.raft.api.admin.MembershipChange;
 import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.PastEvent;
 import dev.huck.raft.api.admin.VersionStatus;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.Gateway;
@@ -58,6 +57,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;

@@ -40,8 +40,9 @@ record AuditedGroups(Groups groups) implements Groups {
     @Override
     public CompletionStage<Void> restore(String name, GroupRestore restore) {
         List<Object> words = new ArrayList<>(List.of("RESTORE", name));
-        words.addAll(
-                restore.backup().map(path -> List.of("FROM", PathNames.describe(path))).orElse(List.of("EMPTY")));
+        words.addAll(restore.backup()
+                .map(path -> List.of("FROM", PathNames.describe(path)))
+                .orElse(List.of("EMPTY")));
         restore.point().ifPresent(point -> words.addAll(List.of("BEFORE", point.toString())));
         if (restore.replaces()) {
             words.add("REPLACE");

@@ -1,6 +1,5 @@
 package dev.huck.runtime.node;
 
-import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
@@ -8,6 +7,7 @@ import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Health;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Metric;
+import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.admin.NodeStatus;
 import dev.huck.raft.api.admin.Role;

@@ -4,7 +4,7 @@ import dev.huck.common.TransportCheck;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.HuckException.StartFailed;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.spi.BootId;
+import dev.huck.raft.api.internal.BootId;
 import dev.huck.raft.api.spi.DiscoveryProvider;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.api.spi.LogStoreProvider;

@@ -1,8 +1,8 @@
 package dev.huck.runtime.program;
 
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.SchemaAware;
+import dev.huck.raft.api.Snapshot;
 import dev.huck.runtime.cluster.Configuration;
 import dev.huck.runtime.logging.EngineLogger;
 import java.io.ByteArrayInputStream;

@@ -1,8 +1,8 @@
 package dev.huck.runtime.program;
 
-import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.StateChecksum;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.runtime.entry.OutcomeRecord;

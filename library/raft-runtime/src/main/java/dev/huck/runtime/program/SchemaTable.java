@@ -43,8 +43,7 @@ public final class SchemaTable {
 
     /** See {@link SchemaAware#isUnknownAddition}; false if there is no schema. */
     public static boolean isUnknownAddition(Machine machine, Command write, String recorded) {
-        return !recorded.isEmpty()
-                && SchemaAware.of(machine).isUnknownAddition(write, recorded);
+        return !recorded.isEmpty() && SchemaAware.of(machine).isUnknownAddition(write, recorded);
     }
 
     /** Throws {@link IncompatibleProgramException} if a state machine contradicts a recorded schema. */

@@ -84,6 +84,7 @@ public final class ClientRequestProcessor {
 
     /** When the current batch of the event loop began. */
     private long batchTime;
+
     private boolean stopped;
 
     /** @param local the requests of this node's own clients, by their ordinal in the entry */

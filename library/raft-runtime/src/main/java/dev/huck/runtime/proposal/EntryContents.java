@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+
 /** Collects what the entry for a list of writes contains. */
 final class EntryContents {
     private EntryContents() {}

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * other members has cheap entries, so it stops waiting for a while if many clients take longer to send again than a
  * commit takes. Runs only on the event-loop thread.
  */
-public final class GroupCommit {
+final class GroupCommit {
     /** The next entry does not wait for the slowest eighth of the clients. */
     private static final int STRAGGLER_DIVISOR = 8;
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * megabytes can take most of an election timeout, during which the event loop could send no heartbeats. Called only on
  * the event-loop thread.
  */
-public final class LargeEntryEncoder {
+final class LargeEntryEncoder {
     private final Supplier<EventThread> threadFactory;
     private final Executor eventLoop;
     private final Runnable onReady;

@@ -3,6 +3,7 @@ package dev.huck.runtime.proposal;
 import dev.huck.runtime.forwarding.ForwardingClient;
 import dev.huck.runtime.forwarding.ForwardingServer;
 import dev.huck.runtime.message.ForwardingMessage;
+
 /** Passes each message of a forwarding link to the end that it is meant for. */
 final class LinkMessages implements ForwardingMessage.Handler {
     private final ForwardingClient forwarder;

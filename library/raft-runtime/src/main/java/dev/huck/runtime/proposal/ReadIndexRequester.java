@@ -1,6 +1,5 @@
 package dev.huck.runtime.proposal;
 
-import java.util.function.Supplier;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Options;
 import dev.huck.runtime.engine.EngineTraits;
@@ -13,6 +12,8 @@ import dev.huck.runtime.request.ClientRequest;
 import dev.huck.runtime.request.RequestOutcomes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
+
 /** Finds the index that clients' reads must wait for, with one request for all queued reads. Event-loop thread only. */
 final class ReadIndexRequester {
     private static final String UNCONFIRMED = "CLUSTERDOWN leadership could not be confirmed in time; nothing was read";
@@ -36,7 +37,13 @@ final class ReadIndexRequester {
     /** A request for the commit index, on behalf of reads with bounded staleness. */
     private record Refresh(long askedAt) implements RequestContext {}
 
-    ReadIndexRequester(ProcessResources host, Replicator replicator, EngineTraits traits, RequestOutcomes server, UnacceptedRequests unaccepted, Supplier<ReplicationState> state) {
+    ReadIndexRequester(
+            ProcessResources host,
+            Replicator replicator,
+            EngineTraits traits,
+            RequestOutcomes server,
+            UnacceptedRequests unaccepted,
+            Supplier<ReplicationState> state) {
         this.environment = host.environment();
         this.options = host.options();
         this.replicator = replicator;

@@ -1,6 +1,5 @@
 package dev.huck.runtime.proposal;
 
-import java.util.function.Supplier;
 import dev.huck.raft.api.Options;
 import dev.huck.runtime.engine.EngineTraits;
 import dev.huck.runtime.engine.ReplicationState;
@@ -13,6 +12,8 @@ import dev.huck.runtime.request.ReplicationErrors;
 import dev.huck.runtime.request.RequestOutcomes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
+
 /**
  * Hands the requests that this node does not propose back to the state machine thread: for another attempt, with an error, or with
  * the leader's answer. Event-loop thread only.
@@ -27,7 +28,12 @@ final class UnacceptedRequests implements ForwardingClient.Listener {
     private final Supplier<ReplicationState> state;
     private boolean stopped;
 
-    UnacceptedRequests(Options options, Replicator replicator, EngineTraits traits, RequestOutcomes server, Supplier<ReplicationState> state) {
+    UnacceptedRequests(
+            Options options,
+            Replicator replicator,
+            EngineTraits traits,
+            RequestOutcomes server,
+            Supplier<ReplicationState> state) {
         this.options = options;
         this.replicator = replicator;
         this.traits = traits;

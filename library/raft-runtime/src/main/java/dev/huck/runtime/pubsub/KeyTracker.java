@@ -1,10 +1,10 @@
 package dev.huck.runtime.pubsub;
 
-import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.KeyListener;
 import dev.huck.raft.api.command.KeySpec;
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.runtime.machine.CurrentStateMachineHolder;
 import dev.huck.runtime.queue.QueuedClientCommand;
 import dev.huck.runtime.queue.QueuedClientCommand.Tracking;
@@ -124,7 +124,9 @@ public final class KeyTracker implements KeyListener {
     public void endCommand(QueuedClientCommand operation) {
         if (caller != null) {
             // A blocking command is never cached, and might never be answered.
-            if (operation.recorded() != null && operation.tracking() == Tracking.CACHEABLE && !operation.holdsBackLater()) {
+            if (operation.recorded() != null
+                    && operation.tracking() == Tracking.CACHEABLE
+                    && !operation.holdsBackLater()) {
                 caller.lastBuffered = operation;
             }
             caller = null;

@@ -1,7 +1,7 @@
 package dev.huck.runtime.pubsub;
 
-import dev.huck.raft.api.Node;
 import dev.huck.common.HostPort;
+import dev.huck.raft.api.Node;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;

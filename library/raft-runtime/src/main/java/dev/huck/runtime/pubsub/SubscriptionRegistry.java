@@ -1,8 +1,8 @@
 package dev.huck.runtime.pubsub;
 
-import dev.huck.raft.api.Node;
 import dev.huck.common.Glob;
 import dev.huck.common.HostPort;
+import dev.huck.raft.api.Node;
 import dev.huck.runtime.group.directory.RedisClusterNode;
 import dev.huck.runtime.logging.EngineLogger;
 import dev.huck.runtime.pubsub.state.MessageSource;
@@ -284,7 +284,9 @@ public final class SubscriptionRegistry implements SubscriberCounts {
         if (index > deliveredIndex) {
             applied(index);
             disconnectSubscribers();
-            listeners.values().forEach(some -> some.forEach(each -> notifyListener(each, Node.MessageListener::missed)));
+            listeners
+                    .values()
+                    .forEach(some -> some.forEach(each -> notifyListener(each, Node.MessageListener::missed)));
         }
     }
 

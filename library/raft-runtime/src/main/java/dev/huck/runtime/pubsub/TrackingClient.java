@@ -84,8 +84,9 @@ final class TrackingClient {
 
     /** Invalidates keys, or all keys for null, directly after an operation's reply. */
     void invalidateAfterReply(QueuedClientCommand operation, @Nullable Set<String> keys) {
-        InvalidationAfterReply message =
-                operation.afterReply() instanceof InvalidationAfterReply earlier ? earlier : new InvalidationAfterReply();
+        InvalidationAfterReply message = operation.afterReply() instanceof InvalidationAfterReply earlier
+                ? earlier
+                : new InvalidationAfterReply();
         message.add(keys);
         operation.setAfterReply(message);
     }

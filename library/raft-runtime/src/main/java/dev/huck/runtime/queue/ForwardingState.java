@@ -4,7 +4,7 @@ import dev.huck.raft.api.Command;
 import org.jspecify.annotations.Nullable;
 
 /** One attempt to forward a command to the leader. */
-public final class ForwardingState {
+final class ForwardingState {
     /** Whether the leader only appends the write, instead of running the command for a proxy client. */
     final boolean isAppended;
 

@@ -1,5 +1,6 @@
 package dev.huck.runtime.redis;
 
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
@@ -7,7 +8,6 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.Arity;
 import dev.huck.runtime.catalog.CommandCatalog;
 import dev.huck.runtime.connection.BuiltInCommandHandler;
 import dev.huck.runtime.connection.GroupChannel;
@@ -196,8 +196,8 @@ public final class AclCommands {
         check(client.context().authenticator().user(name), rules, knownCommandNames(client));
         List<String> base = client.context().authenticator().initialRules(name);
         List<String> logged = AclRuleParser.withoutPasswords(rules);
-        Supplier<CompletionStage<Consumer<Reply>>> write = () ->
-                writeUsers(client, InternalLogCommands.setUser(name, base, logged));
+        Supplier<CompletionStage<Consumer<Reply>>> write =
+                () -> writeUsers(client, InternalLogCommands.setUser(name, base, logged));
         // A cluster client sends the command to every master, and these rules would fail or add up when repeated.
         boolean mayBeRepetition = client.isOnClusterPort()
                 && logged.stream().anyMatch(rule -> rule.startsWith("!") || rule.startsWith("("));
@@ -216,17 +216,16 @@ public final class AclCommands {
 
     /** Changes users through the log, and waits for the other nodes, at which a client may log in next. */
     static CompletionStage<Consumer<Reply>> writeUsers(GroupChannel client, Command write) {
-        return client.runner().writeWhenLed(write)
-                .thenCompose(result -> {
-                    if (result instanceof Result.Error error) {
-                        return CompletableFuture.completedFuture(reply -> reply.error(error.message()));
-                    }
-                    Consumer<Reply> respond =
-                            result instanceof Result.Int count ? reply -> reply.integer(count.value()) : Reply::ok;
-                    return new PeerApplyBarrier(client.context(), client.runner())
-                            .pass()
-                            .thenApply(passed -> respond);
-                });
+        return client.runner().writeWhenLed(write).thenCompose(result -> {
+            if (result instanceof Result.Error error) {
+                return CompletableFuture.completedFuture(reply -> reply.error(error.message()));
+            }
+            Consumer<Reply> respond =
+                    result instanceof Result.Int count ? reply -> reply.integer(count.value()) : Reply::ok;
+            return new PeerApplyBarrier(client.context(), client.runner())
+                    .pass()
+                    .thenApply(passed -> respond);
+        });
     }
 
     /**

@@ -86,9 +86,7 @@ public final class AclFileCommands {
                         // A file that does not mention the user "default" must not remove that user's password.
                         .thenApply(table -> table.withDefaultUserOf(
                                 client.context().authenticator().table()))
-                        .thenCompose(table -> AclCommands.writeUsers(
-                                client,
-                                InternalLogCommands.loadUsers(table))),
+                        .thenCompose(table -> AclCommands.writeUsers(client, InternalLogCommands.loadUsers(table))),
                 command);
     }
 

@@ -1,20 +1,20 @@
 package dev.huck.runtime.redis;
 
-import dev.huck.runtime.user.AclSelector;
 import dev.huck.common.Glob;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.command.KeySpec;
 import dev.huck.runtime.catalog.CommandCatalog;
 import dev.huck.runtime.catalog.CommandDocsReply;
 import dev.huck.runtime.catalog.CommandInfoReply;
 import dev.huck.runtime.connection.BuiltInCommandHandler;
 import dev.huck.runtime.connection.GroupChannel;
+import dev.huck.runtime.user.AclSelector;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.huck.runtime.redis;
 
-import dev.huck.raft.api.redis.RedisHooks;
 import dev.huck.common.Glob;
 import dev.huck.common.HostPort;
 import dev.huck.common.NumberSetting;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -13,7 +13,7 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.api.Arity;
+import dev.huck.raft.api.redis.RedisHooks;
 import dev.huck.raft.api.spi.LiveSetting;
 import dev.huck.raft.api.spi.Providers;
 import dev.huck.runtime.connection.BuiltInCommandHandler;

@@ -1,10 +1,10 @@
 package dev.huck.runtime.redis;
 
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
-import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.command.KeySpec;
 import dev.huck.runtime.connection.BuiltInCommandHandler;
 import dev.huck.runtime.connection.GroupChannel;

@@ -1,6 +1,7 @@
 package dev.huck.runtime.redis;
 
 import dev.huck.common.HashSlot;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.ClusterHealth;
 import dev.huck.raft.api.Command;
@@ -10,7 +11,6 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTips.RequestPolicy;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.api.Arity;
 import dev.huck.runtime.connection.BuiltInCommandHandler;
 import dev.huck.runtime.connection.GroupChannel;
 import dev.huck.runtime.connection.LocalClient;

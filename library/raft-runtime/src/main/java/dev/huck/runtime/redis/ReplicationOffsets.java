@@ -1,7 +1,7 @@
 package dev.huck.runtime.redis;
 
-import dev.huck.raft.api.redis.RedisHooks;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.redis.RedisHooks;
 import dev.huck.runtime.connection.GroupChannel;
 import dev.huck.runtime.group.directory.RedisClusterNode;
 import java.time.Duration;

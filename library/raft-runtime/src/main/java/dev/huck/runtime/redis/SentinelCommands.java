@@ -1,12 +1,12 @@
 package dev.huck.runtime.redis;
 
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.admin.MemberInfo;
-import dev.huck.raft.api.Arity;
 import dev.huck.runtime.connection.BuiltInCommandHandler;
 import dev.huck.runtime.engine.ClusterHealthSource;
 import dev.huck.runtime.pubsub.SubscriptionRegistry;

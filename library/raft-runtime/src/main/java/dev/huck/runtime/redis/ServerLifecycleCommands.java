@@ -1,12 +1,12 @@
 package dev.huck.runtime.redis;
 
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.api.Arity;
 import dev.huck.runtime.connection.BuiltInCommandHandler;
 import dev.huck.runtime.connection.GroupChannel;
 import dev.huck.runtime.env.NodeEnvironment;
@@ -31,7 +31,8 @@ public final class ServerLifecycleCommands {
     private final Runnable shutdown;
     private final long started;
 
-    public ServerLifecycleCommands(NodeEnvironment environment, String version, Supplier<Client> clients, Runnable shutdown) {
+    public ServerLifecycleCommands(
+            NodeEnvironment environment, String version, Supplier<Client> clients, Runnable shutdown) {
         this.environment = environment;
         this.version = version;
         this.clients = clients;

@@ -1,13 +1,13 @@
 package dev.huck.runtime.redis;
 
-import dev.huck.raft.api.redis.RedisHooks;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.admin.MemberInfo;
-import dev.huck.raft.api.Arity;
+import dev.huck.raft.api.redis.RedisHooks;
 import dev.huck.runtime.connection.BuiltInCommandHandler;
 import dev.huck.runtime.connection.GroupChannel;
 import dev.huck.runtime.env.NodeEnvironment;

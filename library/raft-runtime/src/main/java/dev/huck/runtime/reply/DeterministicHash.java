@@ -130,8 +130,7 @@ public final class DeterministicHash {
             return reply(hash, text.getBytes(StandardCharsets.UTF_8));
         }
         if (value instanceof Double || value instanceof Float) {
-            return mix(
-                    mix(hash, ResultHash.DECIMAL), Double.doubleToLongBits(((Number) value).doubleValue()));
+            return mix(mix(hash, ResultHash.DECIMAL), Double.doubleToLongBits(((Number) value).doubleValue()));
         }
         if (value instanceof Number number) {
             return mix(mix(hash, ResultHash.INTEGER), number.longValue());

@@ -1,6 +1,7 @@
 package dev.huck.runtime.reply;
 
 import org.jspecify.annotations.Nullable;
+
 /** The hash of a command's result, which replicas compare. It follows the reply as it is written, until a result is set. */
 final class ResultHash {
     // The numbers with which each kind of call is hashed. Never change them: nodes of all builds compare the hashes.
@@ -52,7 +53,7 @@ final class ResultHash {
     }
 
     /** Forgets the reply so far, but not a result that was set. */
-void discard() {
+    void discard() {
         replied = 0;
         if (!settled) {
             hash = 0;
@@ -95,21 +96,21 @@ void discard() {
     }
 
     /** Runs a task whose replies are not part of the result. */
-void whileSettled(Runnable task) {
-boolean before = settled;
-settled = true;
-task.run();
-settled = before;
+    void whileSettled(Runnable task) {
+        boolean before = settled;
+        settled = true;
+        task.run();
+        settled = before;
     }
 
     /** Hashes {@code OK} at once if it is the whole reply so far; otherwise returns false. */
-boolean tryOk() {
-if (settled || hash != 0 || alternate != 0) {
-return false;
-}
-hash = OK_HASH;
-alternate = OK_ALTERNATE_HASH;
-return true;
+    boolean tryOk() {
+        if (settled || hash != 0 || alternate != 0) {
+            return false;
+        }
+        hash = OK_HASH;
+        alternate = OK_ALTERNATE_HASH;
+        return true;
     }
 
     void simple(String text) {
@@ -185,13 +186,13 @@ return true;
     }
 
     void bulk(byte[] bytes, int offset, int length) {
-mixBulk(bytes, offset, length);
-alternate = DeterministicHash.mix(DeterministicHash.mix(alternate, 2), bytes, offset, length);
+        mixBulk(bytes, offset, length);
+        alternate = DeterministicHash.mix(DeterministicHash.mix(alternate, 2), bytes, offset, length);
     }
 
     void text(String text, byte[] bytes) {
-mixBulk(bytes, 0, bytes.length);
-alternate = DeterministicHash.value(alternate, text);
+        mixBulk(bytes, 0, bytes.length);
+        alternate = DeterministicHash.value(alternate, text);
     }
 
     private void mix(int kind, long value) {

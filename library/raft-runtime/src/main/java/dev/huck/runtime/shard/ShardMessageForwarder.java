@@ -29,8 +29,7 @@ final class ShardMessageForwarder {
 
     private boolean isRetryScheduled;
 
-    ShardMessageForwarder(
-            ShardAgent.Server home, ShardAgent.Server replica, long group) {
+    ShardMessageForwarder(ShardAgent.Server home, ShardAgent.Server replica, long group) {
         this.replica = replica;
         this.group = group;
         this.undelivered = new UndeliveredMessages(

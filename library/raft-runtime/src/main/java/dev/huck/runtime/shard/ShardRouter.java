@@ -1,7 +1,5 @@
 package dev.huck.runtime.shard;
 
-import dev.huck.raft.api.redis.RedisHooks;
-import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.common.HashSlot;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -14,6 +12,8 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Sharding;
 import dev.huck.raft.api.Sharding.CachedScript;
+import dev.huck.raft.api.redis.RedisHooks;
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.runtime.connection.CommandLookup;
 import dev.huck.runtime.connection.GroupChannel;
 import dev.huck.runtime.connection.ResolvedCommand;
@@ -409,7 +409,10 @@ public final class ShardRouter {
         List<Integer> covered = ShardedInfo.needsShards(command) ? routes.covered() : List.of();
         List<GroupRoute> groups = routes.withHome(covered);
         boolean hasMemoryLimit = sharding().memorySharing() != null
-                && !RedisHooks.of(home.machine()).settings().getOrDefault("maxmemory", "0").equals("0");
+                && !RedisHooks.of(home.machine())
+                        .settings()
+                        .getOrDefault("maxmemory", "0")
+                        .equals("0");
         routes.gather(request, groups, part -> command, replies -> {
             Result own = replies.get(0).decode();
             if (own.isError()) {

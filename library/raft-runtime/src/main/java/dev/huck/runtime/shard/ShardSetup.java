@@ -76,8 +76,8 @@ public final class ShardSetup {
             }
         } else if (wanted > 0) {
             step.start(directory
-                            .write(DirectoryCommands.shards(wanted))
-                            .whenComplete((written, failure) -> stopIfRejected(failure)));
+                    .write(DirectoryCommands.shards(wanted))
+                    .whenComplete((written, failure) -> stopIfRejected(failure)));
         }
     }
 

@@ -126,7 +126,8 @@ public final class GroupedDirectory implements NodeDirectory {
         }
         List<NodeDirectory.Damage> absent = missing.get();
         absent.forEach(found);
-        return new NodeDirectory.Check(check.entries(), check.first(), check.last(), check.term(), corrupt + absent.size());
+        return new NodeDirectory.Check(
+                check.entries(), check.first(), check.last(), check.term(), corrupt + absent.size());
     }
 
     @Override

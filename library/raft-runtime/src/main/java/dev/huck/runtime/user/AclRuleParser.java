@@ -3,7 +3,6 @@ package dev.huck.runtime.user;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 
 /** Parses the rules of {@code ACL SETUSER} and applies them to a user. */
 public final class AclRuleParser {
@@ -64,14 +63,6 @@ public final class AclRuleParser {
 
     private static String hashPasswordRule(String rule) {
         return (rule.startsWith(">") ? "#" : "!") + PasswordHashes.hash(Latin1Strings.bytes(rule.substring(1)));
-    }
-
-    /** Whether valid rules include one about groups, which builds without groups can't parse. */
-    public static boolean hasGroupRule(List<String> rules) {
-        return withoutPasswords(rules).stream()
-                .flatMap(rule -> Stream.of(rule.split(" ")))
-                .map(word -> word.replaceAll("^\\(|\\)$", ""))
-                .anyMatch(AclGroupRule::isGroupRule);
     }
 
     /** Joins the parts of each parenthesised selector into one rule. */

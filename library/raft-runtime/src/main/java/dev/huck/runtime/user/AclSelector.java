@@ -187,8 +187,7 @@ public record AclSelector(
             boolean isDescribed = access.contains("RO") || access.contains("access");
             boolean writes = access.stream().anyMatch(WRITE_ACCESS_FLAGS::contains)
                     || (!isDescribed && !spec.flags().contains("readonly"));
-            boolean reads = access.isEmpty()
-                    || (access.contains("access") && !isSetWithoutGet(access, command));
+            boolean reads = access.isEmpty() || (access.contains("access") && !isSetWithoutGet(access, command));
             for (int place : command.keyPlaces(where)) {
                 if (!allows(command.bytes(place), reads, writes)) {
                     return new AclDenial(AclDenial.Reason.KEY, Latin1Strings.of(command.bytes(place)), place);

@@ -9,7 +9,7 @@ import java.util.List;
  * Hashes passwords with SHA-256, as Redis does, so that Redis's ACL rules can be imported. The hash is fast, so only
  * long passwords resist guessing.
  */
-public final class PasswordHashes {
+final class PasswordHashes {
     private static final int HEX_DIGITS = 64;
 
     private PasswordHashes() {}

@@ -1,11 +1,11 @@
 package dev.huck.runtime.apply;
 
-import dev.huck.raft.api.Node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Node;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.runtime.connection.ConnectionSettings;
 import dev.huck.runtime.group.connection.ClientDescription;

@@ -1,6 +1,5 @@
 package dev.huck.runtime.apply;
 
-import dev.huck.raft.api.redis.RedisSession;
 import static dev.huck.raft.api.Consistency.HIGH;
 import static dev.huck.raft.api.Consistency.LOW;
 import static dev.huck.raft.api.Consistency.MEDIUM;
@@ -16,6 +15,7 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.ShortReads;
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.runtime.connection.LocalClient;
 import dev.huck.runtime.env.EventThread;
 import dev.huck.runtime.queue.QueuedClientCommand;
@@ -229,7 +229,8 @@ final class ShortReadsTest {
 
     @Test
     void readsOfACachingClientStayOnTheThreadThatLimitsTheTrackedKeys() throws Exception {
-        client.session.track(new RedisSession.TrackingOptions(List.of(), false, (sink, keys) -> sink.simple("invalid")));
+        client.session.track(
+                new RedisSession.TrackingOptions(List.of(), false, (sink, keys) -> sink.simple("invalid")));
         client.session.flush();
         assertReplies("", "+OK");
         send(LOW, "get");

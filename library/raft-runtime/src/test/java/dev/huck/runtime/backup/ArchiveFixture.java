@@ -48,7 +48,10 @@ final class ArchiveFixture {
             String name = store.save(
                             new LogPosition(index, 1), Configuration.EMPTY, stamp.toNanos(), 0, out -> out.writeLong(0))
                     .name();
-            return Files.copy(scratch.resolve(name), ArchiveFolder.backupFile(BackupPath.of(folder), CLUSTER, index).local());
+            return Files.copy(
+                    scratch.resolve(name),
+                    ArchiveFolder.backupFile(BackupPath.of(folder), CLUSTER, index)
+                            .local());
         } finally {
             FileSystemDisk.deleteAll(scratch);
         }

@@ -68,21 +68,24 @@ class ArchiveReplayTest {
     }
 
     private void archive(List<List<Command>> entries) throws IOException {
-        ArchiveFiles.createFolders(ArchiveFolder.of(BackupPath.of(root), CLUSTER).local());
+        ArchiveFiles.createFolders(
+                ArchiveFolder.of(BackupPath.of(root), CLUSTER).local());
         try (FileSystemDisk disk = new FileSystemDisk(root.resolve("node"));
                 SnapshotStore files = SnapshotStore.open(disk, 1)) {
             Snapshot clients = new ReplicatedClientState().capture()::writeTo;
             SnapshotInfo saved = files.save(new LogPosition(5, 1), Configuration.EMPTY, 500, 0, clients);
             Files.copy(
                     root.resolve("node").resolve(saved.name()),
-                    ArchiveFolder.backupFile(ArchiveFolder.of(BackupPath.of(root), CLUSTER), CLUSTER, 5).local());
+                    ArchiveFolder.backupFile(ArchiveFolder.of(BackupPath.of(root), CLUSTER), CLUSTER, 5)
+                            .local());
         }
         List<LogEntry> log = new ArrayList<>();
         for (List<Command> commands : entries) {
             long index = 6L + log.size();
             log.add(new LogEntry(index, 1, LogEntryCodec.commands(100 * index, 0, commands)));
         }
-        ArchiveFolder.segment(ArchiveFolder.of(BackupPath.of(root), CLUSTER), CLUSTER, 6, 1).append(0, log);
+        ArchiveFolder.segment(ArchiveFolder.of(BackupPath.of(root), CLUSTER), CLUSTER, 6, 1)
+                .append(0, log);
     }
 
     private static List<Command> commands(String... names) {
@@ -129,7 +132,8 @@ class ArchiveReplayTest {
             log.add(new LogEntry(
                     6 + i, 1, LogEntryCodec.withLead(payload, stamp - TimeUnit.SECONDS.toNanos(seconds[2 * i + 1]))));
         }
-        ArchiveFolder.segment(ArchiveFolder.of(BackupPath.of(root), CLUSTER), CLUSTER, 6, 1).append(0, log);
+        ArchiveFolder.segment(ArchiveFolder.of(BackupPath.of(root), CLUSTER), CLUSTER, 6, 1)
+                .append(0, log);
     }
 
     private String replayBefore(long second) throws IOException {
@@ -144,7 +148,8 @@ class ArchiveReplayTest {
         assertEquals("a", replayBefore(9_000));
         assertRefused(Instant.ofEpochSecond(5_000).toString(), "after the archive's end");
         RestorePlan plan = new RestorePlan(
-                ArchiveFolder.find(BackupPath.of(root)).orElseThrow(), new RestorePoint.Time(Instant.ofEpochSecond(125)));
+                ArchiveFolder.find(BackupPath.of(root)).orElseThrow(),
+                new RestorePoint.Time(Instant.ofEpochSecond(125)));
         assertTrue(plan.warnings().toString().contains("set back at entry 8"), plan.warnings()::toString);
     }
 
@@ -171,7 +176,10 @@ class ArchiveReplayTest {
                 .append(0, List.of(new LogEntry(9, 1, LogEntryCodec.noop(900))));
         assertRefused(null, "entries 7 to 8 are missing");
         assertEquals("a", replay("7"));
-        Files.write(ArchiveFolder.backupFile(ArchiveFolder.of(BackupPath.of(root), CLUSTER), CLUSTER, 8).local(), new byte[100]);
+        Files.write(
+                ArchiveFolder.backupFile(ArchiveFolder.of(BackupPath.of(root), CLUSTER), CLUSTER, 8)
+                        .local(),
+                new byte[100]);
         assertRefused(null, "Move that file away");
     }
 

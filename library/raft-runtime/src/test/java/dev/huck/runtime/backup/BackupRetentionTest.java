@@ -33,7 +33,8 @@ class BackupRetentionTest {
 
     @BeforeEach
     void createFolder() throws IOException {
-        archive = new ArchiveFixture(ArchiveFolder.of(BackupPath.of(root), CLUSTER).local());
+        archive = new ArchiveFixture(
+                ArchiveFolder.of(BackupPath.of(root), CLUSTER).local());
     }
 
     private void backUpDays(int first, int last, int daysAhead) throws IOException {
@@ -61,8 +62,9 @@ class BackupRetentionTest {
         }
         assertEquals(40, oldestAfterRetention(Duration.ZERO));
         assertFalse(Files.exists(gone));
-        assertFalse(Files.exists(
-                ArchiveFolder.segment(BackupPath.of(archive.folder), CLUSTER, 31, 1).file().local()));
+        assertFalse(Files.exists(ArchiveFolder.segment(BackupPath.of(archive.folder), CLUSTER, 31, 1)
+                .file()
+                .local()));
         kept.forEach(file -> assertTrue(Files.exists(file), file::toString));
     }
 
@@ -91,8 +93,10 @@ class BackupRetentionTest {
 
     @Test
     void temporaryFileIsDeletedOnceItHasNotGrownForAnHour() throws IOException {
-        Path abandoned = Files.createFile(BackupRetention.temporaryFile(BackupPath.of(archive.folder), 1).local());
-        Path growing = Files.createFile(BackupRetention.temporaryFile(BackupPath.of(archive.folder), 2).local());
+        Path abandoned = Files.createFile(
+                BackupRetention.temporaryFile(BackupPath.of(archive.folder), 1).local());
+        Path growing = Files.createFile(
+                BackupRetention.temporaryFile(BackupPath.of(archive.folder), 2).local());
         retention.apply(archive.list(), 0, Duration.ZERO);
         assertTrue(Files.exists(abandoned));
         Files.writeString(growing, "more");

@@ -57,7 +57,8 @@ class BackupWriterTest {
                 ClusterAdmin.class.getClassLoader(),
                 new Class<?>[] {ClusterAdmin.class},
                 (proxy, method, arguments) -> method.getName().equals("status") ? status : answers.remove());
-        Path folder = Files.createDirectories(ArchiveFolder.of(BackupPath.of(root), CLUSTER).local());
+        Path folder = Files.createDirectories(
+                ArchiveFolder.of(BackupPath.of(root), CLUSTER).local());
         try (FileSystemDisk disk = new FileSystemDisk(root.resolve("node"));
                 SnapshotStore snapshots = SnapshotStore.open(disk, 2)) {
             BackupWriter writer = new BackupWriter(
@@ -79,7 +80,8 @@ class BackupWriterTest {
     @ParameterizedTest
     @ValueSource(longs = {0, 4_000_000_000_000L})
     void logDecidesWhetherABackupIsDueAtTheStartAndTheFilesTimeDoesNot(long fileMillis) throws IOException {
-        ArchiveFixture archive = new ArchiveFixture(ArchiveFolder.of(BackupPath.of(root), CLUSTER).local());
+        ArchiveFixture archive = new ArchiveFixture(
+                ArchiveFolder.of(BackupPath.of(root), CLUSTER).local());
         Files.setLastModifiedTime(archive.backup(5, Duration.ofDays(1)), FileTime.fromMillis(fileMillis));
         ClusterAdmin admin = (ClusterAdmin) Proxy.newProxyInstance(
                 ClusterAdmin.class.getClassLoader(),
@@ -90,7 +92,13 @@ class BackupWriterTest {
                 SnapshotStore snapshots = SnapshotStore.open(disk, 2)) {
             snapshots.save(new LogPosition(6, 2), Configuration.EMPTY, 0, 0, out -> out.writeLong(0));
             BackupWriter writer = new BackupWriter(
-                    BackupPath.of(archive.folder), CLUSTER, Options.builder().build(), admin, snapshots, () -> 0, () -> false);
+                    BackupPath.of(archive.folder),
+                    CLUSTER,
+                    Options.builder().build(),
+                    admin,
+                    snapshots,
+                    () -> 0,
+                    () -> false);
             writer.writeIfDue(0, 0);
             assertEquals(List.of(5L), archive.backupIndexes());
             assertEquals(0, writer.age().orElseThrow().toHours());

@@ -33,7 +33,8 @@ class HistoryCheckTest {
 
     @BeforeEach
     void createArchive() throws IOException {
-        archive = new ArchiveFixture(ArchiveFolder.of(BackupPath.of(root), CLUSTER).local());
+        archive = new ArchiveFixture(
+                ArchiveFolder.of(BackupPath.of(root), CLUSTER).local());
         archive.backup(20, Duration.ofSeconds(20));
         archive.segment(2, 21, 30);
     }
@@ -41,7 +42,8 @@ class HistoryCheckTest {
     private LogArchiver start(List<LogEntry> committed, SnapshotStore.SnapshotInfo... snapshots) {
         queue = new ArchiveQueue(1 << 20);
         queue.add(committed);
-        return new LogArchiver(BackupPath.of(archive.folder), CLUSTER, 1, Duration.ofDays(1), queue, () -> List.of(snapshots));
+        return new LogArchiver(
+                BackupPath.of(archive.folder), CLUSTER, 1, Duration.ofDays(1), queue, () -> List.of(snapshots));
     }
 
     private static SnapshotStore.SnapshotInfo snapshot(long index, long second) {
@@ -124,6 +126,8 @@ class HistoryCheckTest {
                         .getMessage())
                 .contains("has no backup yet"));
         new ArchiveFixture(next.folder().local()).backup(5, Duration.ofSeconds(99));
-        assertEquals(next.folder(), ArchiveFolder.find(BackupPath.of(root)).orElseThrow().path());
+        assertEquals(
+                next.folder(),
+                ArchiveFolder.find(BackupPath.of(root)).orElseThrow().path());
     }
 }

@@ -34,7 +34,8 @@ class LogArchiverTest {
     }
 
     private LogArchiver archiver(long writer, ArchiveQueue queue) throws IOException {
-        ArchiveFiles.createFolders(ArchiveFolder.of(BackupPath.of(root), CLUSTER).local());
+        ArchiveFiles.createFolders(
+                ArchiveFolder.of(BackupPath.of(root), CLUSTER).local());
         return new LogArchiver(ArchiveFolder.of(BackupPath.of(root), CLUSTER), CLUSTER, writer, WEEK, queue, List::of);
     }
 
@@ -48,7 +49,8 @@ class LogArchiverTest {
         queue.add(entries(first, last));
         flush(archiver(writer, queue));
         return ArchiveFolder.segment(ArchiveFolder.of(BackupPath.of(root), CLUSTER), CLUSTER, first, writer)
-                .file().local();
+                .file()
+                .local();
     }
 
     private ArchiveFolder list() throws IOException {
@@ -172,7 +174,8 @@ class LogArchiverTest {
         archive(1, 1, 2);
         Files.createFile(list().path()
                 .resolve(ArchiveFolder.backupFile(ArchiveFolder.of(BackupPath.of(root), 7), 7, 1)
-                        .name()).local());
+                        .name())
+                .local());
         assertThrows(IOException.class, this::list);
     }
 }

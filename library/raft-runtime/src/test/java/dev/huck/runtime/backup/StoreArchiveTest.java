@@ -1,10 +1,10 @@
 package dev.huck.runtime.backup;
 
-import dev.huck.raft.api.HuckException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.spi.BackupStore;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -59,9 +59,10 @@ class StoreArchiveTest {
     @Test
     void segmentWhoseWriteHasFailedIsNeverExtended() throws IOException {
         archive(1, 0);
-        Path obstacle =
-                Files.createDirectories(ArchiveFolder.segment(BackupPath.of(folder.resolve("store")), ArchiveFixture.CLUSTER, 1, 1)
-                        .file().local());
+        Path obstacle = Files.createDirectories(
+                ArchiveFolder.segment(BackupPath.of(folder.resolve("store")), ArchiveFixture.CLUSTER, 1, 1)
+                        .file()
+                        .local());
         assertThrows(IOException.class, () -> archive(1, 2));
         Files.delete(obstacle);
         archive(3, 4);
@@ -113,7 +114,9 @@ class StoreArchiveTest {
         assertEquals(UploadSchedule.PERIOD_NANOS, confirmAt(6).delay());
         assertEquals(new ConfirmedTime(5, 25 * SECOND, 0, UploadSchedule.IDLE_PERIOD_NANOS), confirmAt(25));
         assertEquals(
-                0, ConfirmedTime.of(ArchiveFolder.open(BackupPath.of(folder.resolve("store")))).delay());
+                0,
+                ConfirmedTime.of(ArchiveFolder.open(BackupPath.of(folder.resolve("store"))))
+                        .delay());
     }
 
     private static List<Integer> rounds(int seconds, UploadSchedule.Need need, boolean isFailing) {

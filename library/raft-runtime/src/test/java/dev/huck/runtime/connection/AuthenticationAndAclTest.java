@@ -8,13 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Snapshot;
-import dev.huck.raft.api.Arity;
 import dev.huck.runtime.machine.ReplicatedClientState;
 import dev.huck.runtime.testing.CommandProcessingFixture;
 import dev.huck.runtime.testing.CommandProcessingFixture.TestClient;

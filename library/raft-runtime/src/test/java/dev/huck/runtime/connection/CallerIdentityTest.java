@@ -1,11 +1,11 @@
 package dev.huck.runtime.connection;
 
-import dev.huck.raft.api.redis.RedisCaller;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -15,7 +15,7 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Snapshot;
-import dev.huck.raft.api.Arity;
+import dev.huck.raft.api.redis.RedisCaller;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.runtime.queue.QueuedClientCommand;
 import dev.huck.runtime.request.ForwardedClient;

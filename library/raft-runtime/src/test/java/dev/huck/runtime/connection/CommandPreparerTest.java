@@ -1,7 +1,5 @@
 package dev.huck.runtime.connection;
 
-import dev.huck.raft.api.redis.RedisHooks;
-import dev.huck.raft.api.redis.RedisCaller;
 import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -14,6 +12,8 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.redis.RedisCaller;
+import dev.huck.raft.api.redis.RedisHooks;
 import dev.huck.runtime.testing.CommandProcessingFixture;
 import dev.huck.runtime.testing.MemoryDisk;
 import dev.huck.runtime.testing.TestConnection;

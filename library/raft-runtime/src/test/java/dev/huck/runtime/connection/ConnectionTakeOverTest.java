@@ -1,6 +1,5 @@
 package dev.huck.runtime.connection;
 
-import dev.huck.raft.api.redis.RedisApplier;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -12,6 +11,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.redis.RedisApplier;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
 import dev.huck.runtime.memory.ConnectionBackpressure;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.common.HashSlot;
 import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Machine;
@@ -15,7 +16,6 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Sharding;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.admin.NodeStatus;
-import dev.huck.raft.api.Arity;
 import dev.huck.runtime.connection.BuiltInCommandTable;
 import dev.huck.runtime.connection.ClientChannels;
 import dev.huck.runtime.connection.ClientSession;

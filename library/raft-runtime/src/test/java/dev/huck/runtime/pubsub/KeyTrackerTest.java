@@ -1,6 +1,5 @@
 package dev.huck.runtime.pubsub;
 
-import dev.huck.raft.api.redis.RedisSession;
 import static dev.huck.raft.api.Arity.arity;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -12,6 +11,7 @@ import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.KeyListener;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.runtime.metrics.ClientCounters;
 import dev.huck.runtime.testing.CommandProcessingFixture;
@@ -103,7 +103,8 @@ class KeyTrackerTest {
         CommandProcessingFixture shard = new CommandProcessingFixture(new MemoryDisk(), ReportingCounterMachine::new);
         shard.context.counters().shareWith(new ClientCounters(0, Map::of), limit -> limit / 10_000, () -> {});
         TestClient client = shard.connect();
-        client.session.track(new RedisSession.TrackingOptions(List.of(), false, (sink, keys) -> sink.simple("invalid")));
+        client.session.track(
+                new RedisSession.TrackingOptions(List.of(), false, (sink, keys) -> sink.simple("invalid")));
         assertEquals("+OK :0", client.read(Consistency.LOW, "get a").received());
         String replies =
                 client.read(Consistency.LOW, "get " + "k".repeat(20_000)).received();

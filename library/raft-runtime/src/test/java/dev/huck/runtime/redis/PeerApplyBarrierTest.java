@@ -1,11 +1,11 @@
 package dev.huck.runtime.redis;
 
-import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.runtime.testing.CommandProcessingFixture;
 import java.io.IOException;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
 
 final class PeerApplyBarrierTest {
 

@@ -32,8 +32,7 @@ class EscapedErrorHashTest {
         guard.array(2);
         guard.replace("BUSY the room is taken");
 
-        long released =
-                DeterministicHash.mix(DeterministicHash.mix(0, ResultHash.ERROR), "BUSY the room is taken");
+        long released = DeterministicHash.mix(DeterministicHash.mix(0, ResultHash.ERROR), "BUSY the room is taken");
         assertEquals(released, guard.resultHash());
         assertEquals(released, guard.alternateHash());
         assertEquals(

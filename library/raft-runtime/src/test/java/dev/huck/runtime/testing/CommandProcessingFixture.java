@@ -1,6 +1,7 @@
 package dev.huck.runtime.testing;
 
 import dev.huck.common.NumberSetting;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Consistency;
@@ -8,7 +9,6 @@ import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.ReadOptions;
-import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.spi.LiveSetting;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;

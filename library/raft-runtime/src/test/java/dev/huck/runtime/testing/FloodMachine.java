@@ -1,6 +1,5 @@
 package dev.huck.runtime.testing;
 
-import dev.huck.raft.api.redis.RedisWriteContext;
 import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
@@ -11,6 +10,7 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.redis.RedisWriteContext;
 import java.io.DataInput;
 
 /** A state machine without state, whose short writes produce much output. */

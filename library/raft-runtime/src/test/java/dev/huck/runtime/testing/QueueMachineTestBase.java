@@ -1,6 +1,5 @@
 package dev.huck.runtime.testing;
 
-import dev.huck.raft.api.redis.RedisCaller;
 import static dev.huck.raft.api.Arity.arity;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +11,7 @@ import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.redis.RedisCaller;
 import dev.huck.runtime.entry.CommandPosition;
 import dev.huck.runtime.queue.QueuedClientCommand;
 import dev.huck.runtime.queue.QueuedRead;
@@ -118,7 +118,8 @@ public abstract class QueueMachineTestBase {
         public void command(Applier applier, Command command) {
             if (command.name().equals("put")) {
                 RedisCaller.of(applier.caller()).attach(command.string(0));
-                applier.replace(Command.of("push", "put " + RedisCaller.of(applier.caller()).attachment()));
+                applier.replace(Command.of(
+                        "push", "put " + RedisCaller.of(applier.caller()).attachment()));
             } else {
                 commands.dispatch(applier, command);
             }

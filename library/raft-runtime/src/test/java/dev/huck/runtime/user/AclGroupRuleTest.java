@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
-import dev.huck.raft.api.Arity;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -92,13 +92,5 @@ class AclGroupRuleTest {
         for (String rule : words("group= group=a, group=a*b group=a/b group=**")) {
             assertThrows(AclRuleException.class, () -> user(rule), rule);
         }
-    }
-
-    @Test
-    void everySpellingThatOlderBuildsCannotParseIsRecognized() {
-        for (String rule : List.of("ALLGROUPS", "resetgroups", "(group=a", "allgroups)", "(+get group=a)")) {
-            assertTrue(AclRuleParser.hasGroupRule(List.of("on", rule)), rule);
-        }
-        assertFalse(AclRuleParser.hasGroupRule(List.of("~group=a", ">my allgroups")));
     }
 }

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
-import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.command.KeySpec;
 import java.nio.charset.Charset;
 import java.util.Arrays;

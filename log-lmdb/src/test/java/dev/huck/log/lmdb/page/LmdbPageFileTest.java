@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.huck.raft.testkit.log.BadSector;
+import dev.huck.raft.testkit.log.disk.BadSector;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

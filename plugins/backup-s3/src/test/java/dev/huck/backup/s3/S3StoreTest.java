@@ -105,7 +105,11 @@ class S3StoreTest {
 
     @Test
     void urlsAreCheckedWithoutARequest() {
-        assertEquals("s3://bucket/a/b", BackupStore.locate(BackupStore.path("S3://bucket/a//b/")).orElseThrow().toString());
+        assertEquals(
+                "s3://bucket/a/b",
+                BackupStore.locate(BackupStore.path("S3://bucket/a//b/"))
+                        .orElseThrow()
+                        .toString());
         for (String url :
                 List.of("s3://", "s3://host:9000/a", "s3://id:key@bucket", "s3://bucket/../a", "gs://bucket")) {
             assertThrows(IllegalArgumentException.class, () -> BackupStore.path(url), url);

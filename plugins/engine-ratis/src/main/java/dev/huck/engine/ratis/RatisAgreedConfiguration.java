@@ -1,9 +1,5 @@
 package dev.huck.engine.ratis;
 
-import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import java.util.Set;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.runtime.cluster.Configuration;
@@ -12,12 +8,16 @@ import dev.huck.runtime.cluster.Member.SupportedVersions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BinaryOperator;
 import java.util.function.IntSupplier;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftConfiguration;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The cluster's configuration in the form that the state machine expects. Ratis's configuration holds only the members,

@@ -187,7 +187,11 @@ class RatisUpgradeTest {
     }
 
     private static Map<String, VersionRange> recorded(NodeStatus status) {
-        return status.members().stream().collect(Collectors.toMap(MemberInfo::id, member -> new VersionRange(member.machine().oldest(), member.machine().newest())));
+        return status.members().stream()
+                .collect(Collectors.toMap(
+                        MemberInfo::id,
+                        member -> new VersionRange(
+                                member.machine().oldest(), member.machine().newest())));
     }
 
     private void awaitVersion(String id, int version) throws InterruptedException {

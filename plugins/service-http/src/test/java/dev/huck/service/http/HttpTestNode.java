@@ -1,6 +1,7 @@
 package dev.huck.service.http;
 
 import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Machine;
@@ -8,7 +9,6 @@ import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.admin.NodeStatus;
-import dev.huck.raft.api.Arity;
 import java.io.DataInput;
 import java.io.IOException;
 import java.net.InetAddress;

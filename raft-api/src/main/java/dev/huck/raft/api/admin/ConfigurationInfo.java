@@ -1,6 +1,5 @@
 package dev.huck.raft.api.admin;
 
-
 /**
  * The cluster configuration that a node uses. As usual in Raft, it takes effect as soon as it is in the node's log,
  * before it is committed.

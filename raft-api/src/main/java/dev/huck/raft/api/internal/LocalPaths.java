@@ -1,10 +1,10 @@
 package dev.huck.raft.api.internal;
 
-import java.nio.file.Files;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
-import java.nio.file.InvalidPathException;
 
 /** Tells a local path from a text that only looks like one. */
 public final class LocalPaths {

@@ -49,8 +49,7 @@ public final class ProviderLoader {
         try {
             load(service).forEach(found::add);
         } catch (ServiceConfigurationError | LinkageError e) {
-            throw failure.apply(
-                    "ERR a provider of " + service.getSimpleName() + " can't be loaded: " + describe(e), e);
+            throw failure.apply("ERR a provider of " + service.getSimpleName() + " can't be loaded: " + describe(e), e);
         }
         return found;
     }

@@ -1,10 +1,11 @@
 package dev.huck.raft.api.redis;
 
+import dev.huck.raft.api.Result;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
-import dev.huck.raft.api.Result;
+
 /** The caller of a command that is applied from the log. */
 enum NoRedisCaller implements RedisCaller {
     INSTANCE;

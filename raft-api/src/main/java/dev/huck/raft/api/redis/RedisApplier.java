@@ -1,13 +1,14 @@
 package dev.huck.raft.api.redis;
 
-import java.util.function.BiConsumer;
-import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Caller;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.ReadHandler;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
-import dev.huck.raft.api.Command;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
-import dev.huck.raft.api.ReadHandler;
+
 /** The further methods of an {@link Applier}, for {@code WATCH} and for replication. */
 public interface RedisApplier extends Applier {
     /**

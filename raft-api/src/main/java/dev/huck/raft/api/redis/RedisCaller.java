@@ -1,10 +1,11 @@
 package dev.huck.raft.api.redis;
 
 import dev.huck.raft.api.Caller;
-import java.util.concurrent.CompletionStage;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import dev.huck.raft.api.Result;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
 /** The further methods of a {@link Caller}, for databases and transactions. */
 public interface RedisCaller {
     /**
@@ -68,7 +69,8 @@ public interface RedisCaller {
      *
      * @return the object last attached; null if there is none
      */
-    @Nullable Object attachment();
+    @Nullable
+    Object attachment();
 
     /**
      * Replaces the {@linkplain #attachment attachment}.

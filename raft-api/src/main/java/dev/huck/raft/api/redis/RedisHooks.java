@@ -1,10 +1,10 @@
 package dev.huck.raft.api.redis;
 
-import java.time.Duration;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Machine;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,6 @@ public interface RedisHooks {
     static RedisHooks of(Machine machine) {
         return machine.capability(RedisHooks.class).orElse(NONE);
     }
-
 
     /**
      * Called when the node has refused a command, whether built-in or the state machine's, because the client is not

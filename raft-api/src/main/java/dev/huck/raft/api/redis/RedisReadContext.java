@@ -1,6 +1,7 @@
 package dev.huck.raft.api.redis;
 
 import dev.huck.raft.api.ReadContext;
+
 /** The further methods of a {@link ReadContext}, for statistics and eviction. */
 public interface RedisReadContext extends ReadContext {
     /**

@@ -1,15 +1,16 @@
 package dev.huck.raft.api.redis;
 
-import java.util.function.BiConsumer;
 import dev.huck.raft.api.Command;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.api.spi.Session;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+
 /** The further methods of a {@link Session}, for a transport that answers Redis's {@code CLIENT}, {@code HELLO} and {@code SELECT}. */
 public interface RedisSession extends Session {
     /**

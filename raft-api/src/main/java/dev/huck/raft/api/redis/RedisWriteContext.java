@@ -1,9 +1,10 @@
 package dev.huck.raft.api.redis;
 
 import dev.huck.raft.api.Command;
-import org.jspecify.annotations.Nullable;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import org.jspecify.annotations.Nullable;
+
 /** The further methods of a {@link WriteContext}, for pub/sub and statistics. */
 public interface RedisWriteContext extends WriteContext, RedisReadContext {
     /**

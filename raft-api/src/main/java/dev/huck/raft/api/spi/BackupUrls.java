@@ -1,14 +1,14 @@
 package dev.huck.raft.api.spi;
 
-import java.util.concurrent.ConcurrentHashMap;
+import dev.huck.raft.api.internal.LocalPaths;
+import dev.huck.raft.api.spi.BackupStore.Location;
+import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.nio.file.Path;
-import dev.huck.raft.api.internal.LocalPaths;
-import dev.huck.raft.api.spi.BackupStore.Location;
 import java.util.ServiceLoader;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -32,7 +32,8 @@ final class BackupUrls {
             provider(scheme)
                     .map(provider -> open(provider, url.group(2)))
                     .orElseThrow(() -> new IllegalArgumentException("no backup store is installed for " + scheme
-                            + ":// URLs: " + (scheme.equals("s3") ? "add the module backup-s3" : "use s3://bucket/prefix")
+                            + ":// URLs: "
+                            + (scheme.equals("s3") ? "add the module backup-s3" : "use s3://bucket/prefix")
                             + ", or mount the storage, and write a local path such as /mnt/huck"));
         }
         return Path.of(location);

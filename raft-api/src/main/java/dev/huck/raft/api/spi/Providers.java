@@ -1,7 +1,7 @@
 package dev.huck.raft.api.spi;
 
-import dev.huck.raft.api.internal.ProviderLoader;
 import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.internal.ProviderLoader;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;

@@ -43,7 +43,8 @@ public interface Session {
      * @param password the password; never logged
      * @return null if the client is now logged in as that user; else the error message
      */
-    @Nullable String login(@Nullable String user, byte[] password);
+    @Nullable
+    String login(@Nullable String user, byte[] password);
 
     /**
      * Whether the client is authenticated and may send commands. Before that, a transport accepts only short commands.
@@ -66,7 +67,8 @@ public interface Session {
      * @param command the command, which is valid
      * @return the error message; null if the command is permitted
      */
-    @Nullable String refusal(Command command);
+    @Nullable
+    String refusal(Command command);
 
     /** Ends a batch: commands submitted since the last flush may be processed together. Called once per socket read. */
     void flush();

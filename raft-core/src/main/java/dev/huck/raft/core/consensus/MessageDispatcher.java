@@ -1,6 +1,5 @@
 package dev.huck.raft.core.consensus;
 
-import dev.huck.runtime.message.RaftMessageHandler;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.runtime.coverage.CoverageMark;
 import dev.huck.runtime.message.RaftMessage;
@@ -22,6 +21,7 @@ import dev.huck.runtime.message.RaftMessage.ServeChunk;
 import dev.huck.runtime.message.RaftMessage.SnapshotReply;
 import dev.huck.runtime.message.RaftMessage.TimeoutNow;
 import dev.huck.runtime.message.RaftMessage.VoteReply;
+import dev.huck.runtime.message.RaftMessageHandler;
 
 /**
  * Dispatches messages from peers: first adopts a newer term (Raft §5.1), then passes each message to the component that

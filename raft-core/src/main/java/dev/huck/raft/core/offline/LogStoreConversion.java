@@ -1,8 +1,8 @@
 package dev.huck.raft.core.offline;
 
-import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.api.spi.LogStoreProvider;
 import dev.huck.raft.api.spi.Providers;

@@ -1,13 +1,12 @@
 package dev.huck.raft.core.offline;
 
-import dev.huck.runtime.backup.BackupPath;
-import java.util.Optional;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.runtime.backup.BackupFolders;
+import dev.huck.runtime.backup.BackupPath;
 import dev.huck.runtime.disk.DirectoryLock;
 import dev.huck.runtime.disk.IoErrors;
 import dev.huck.runtime.disk.LogFolder;
@@ -26,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
  */
 class ConsensusDeterminismTest {
     /** The packages of the consensus core and of the data types that it uses. */
-    private static final List<String> PACKAGES = List.of("raft/core/consensus", "runtime/cluster", "runtime/entry", "runtime/message");
+    private static final List<String> PACKAGES =
+            List.of("raft/core/consensus", "runtime/cluster", "runtime/entry", "runtime/message");
 
     private static final Pattern NONDETERMINISTIC_CALLS = Pattern.compile(
             "System\\.(nanoTime|currentTimeMillis)|Instant\\.now|new Random\\(|ThreadLocalRandom|SecureRandom|\\bThread\\b"

@@ -1,7 +1,5 @@
 package dev.huck.raft.core.node;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -24,6 +22,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The packages of raft-runtime and raft-core form layers: a package uses only the packages below it. */
 @Tag("ci")
@@ -93,7 +93,8 @@ class CorePackageLayersTest {
         assertEquals(
                 List.of(),
                 references.stream()
-                        .filter(each -> each.from().startsWith(user) && !each.to().startsWith("core."))
+                        .filter(each ->
+                                each.from().startsWith(user) && !each.to().startsWith("core."))
                         .filter(each -> !words(allowed).contains(packageOf(each.to())))
                         .toList());
     }
@@ -108,9 +109,7 @@ class CorePackageLayersTest {
                 messages.add(each.to());
             }
         }
-        assertEquals(
-                Set.of("message.DigestMessage", "message.ForwardingMessage", "message.PeerMessage"),
-                messages);
+        assertEquals(Set.of("message.DigestMessage", "message.ForwardingMessage", "message.PeerMessage"), messages);
     }
 
     @Test
@@ -129,7 +128,8 @@ class CorePackageLayersTest {
 
     private static void add(String from, String to) {
         if (ROOT.matcher(to).find()) {
-            references.add(new Reference(ROOT.matcher(from).replaceFirst(""), ROOT.matcher(to).replaceFirst("")));
+            references.add(new Reference(
+                    ROOT.matcher(from).replaceFirst(""), ROOT.matcher(to).replaceFirst("")));
         }
     }
 

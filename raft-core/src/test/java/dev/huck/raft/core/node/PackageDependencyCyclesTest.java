@@ -22,9 +22,6 @@ import org.junit.jupiter.api.Test;
 class PackageDependencyCyclesTest {
     private static final Path PROJECT = Path.of(System.getProperty("huck.home"));
 
-    /** The API and SPI packages refer to each other. They are released API, so their classes can't move. */
-    private static final Set<String> RELEASED = Set.of("dev.huck.raft.api", "dev.huck.raft.api.spi");
-
     private static final Pattern MODULE = Pattern.compile("<module>(.*)</module>");
     private static final Pattern IMPORT = Pattern.compile("\nimport (?:static )?(dev\\.huck[a-z0-9.]*)\\.[A-Z]");
 
@@ -34,7 +31,6 @@ class PackageDependencyCyclesTest {
         assertTrue(
                 imports.keySet().containsAll(List.of("dev.huck.raft.api", "dev.huck.server", "dev.huck.bench.peers")),
                 "the other modules were not found");
-        imports.keySet().removeAll(RELEASED);
         Set<String> inCycles = new TreeSet<>(imports.keySet());
         inCycles.removeIf(name -> !reachable(name, imports).contains(name));
         assertEquals(Set.of(), inCycles);

@@ -1,10 +1,10 @@
 package dev.huck.raft.core.node;
 
-import dev.huck.raft.api.Node;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.raft.api.Node;
 import dev.huck.raft.api.spi.Providers;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;

@@ -1,6 +1,5 @@
 package dev.huck.example.clone;
 
-import dev.huck.runtime.backup.BackupPath;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -17,6 +16,7 @@ import dev.huck.harness.RepositoryPaths;
 import dev.huck.harness.RespTestClient;
 import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.testkit.cluster.Ports;
+import dev.huck.runtime.backup.BackupPath;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -25,7 +25,8 @@ public final class PlantedBugPatch {
         for (Map.Entry<String, byte[]> type :
                 new PlantedBugRunner(home, 1, System.out).classes(bug).entrySet()) {
             Path name = Path.of(type.getKey().replace('.', '/') + ".class");
-            String module = type.getKey().startsWith("dev.huck.raft.core.") ? "dev.huck.raft.core" : "dev.huck.raft.runtime";
+            String module =
+                    type.getKey().startsWith("dev.huck.raft.core.") ? "dev.huck.raft.core" : "dev.huck.raft.runtime";
             Path classes = folder.toAbsolutePath().resolve(module);
             Files.createDirectories(classes.resolve(name).getParent());
             Files.write(classes.resolve(name), type.getValue());

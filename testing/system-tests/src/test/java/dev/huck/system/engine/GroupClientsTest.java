@@ -1,6 +1,5 @@
 package dev.huck.system.engine;
 
-import dev.huck.raft.api.Node;
 import static dev.huck.system.engine.GroupTestCalls.done;
 import static dev.huck.system.engine.GroupTestCalls.ids;
 import static dev.huck.system.engine.GroupTestCalls.pipeline;
@@ -14,6 +13,7 @@ import dev.huck.harness.RespTestClient;
 import dev.huck.json.Machines;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Groups;
+import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Write;
 import dev.huck.raft.api.admin.GroupInfo;
 import dev.huck.raft.testkit.cluster.TestCluster;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.harness.Await;
 import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Durability;
@@ -14,7 +15,6 @@ import dev.huck.raft.api.Node;
 import dev.huck.raft.api.RecreationAware;
 import dev.huck.raft.api.Sharding;
 import dev.huck.raft.api.Snapshot;
-import dev.huck.raft.api.Arity;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.DataInput;
 import java.util.Map;

@@ -128,9 +128,9 @@ class HeldVersionsTest {
         assertHeld("b", "g", 2);
         done(node("a").groups().place("g", List.of("unheld")));
         assertHeld("unheld", "g", 3);
-            Path backup = backUp("a");
-            done(node("unheld").groups().restore("g", GroupRestore.from(backup).replacing()));
-            assertHeld("unheld", "g", 4);
+        Path backup = backUp("a");
+        done(node("unheld").groups().restore("g", GroupRestore.from(backup).replacing()));
+        assertHeld("unheld", "g", 4);
     }
 
     @Test

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.huck.harness.Await;
 import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
@@ -16,7 +17,6 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.admin.MemberInfo;
 import dev.huck.raft.api.admin.Voting;
-import dev.huck.raft.api.Arity;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import dev.huck.raft.testkit.log.disk.DirectoryTrees;
 import java.io.DataInput;

@@ -1,8 +1,6 @@
 package dev.huck.system.launch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.harness.Await;
 import dev.huck.harness.BackgroundKeyWriter;
@@ -22,7 +20,7 @@ import java.util.List;
 
 /** Upgrades three hosts from the Debian package of an earlier build with the manual's commands, while a client writes. */
 final class DebianUpgrade {
-    private static final String EARLIER = "2201fff6";
+    private static final String EARLIER = "231f4034";
     private static final int KEYS = 2_000;
 
     private DebianUpgrade() {}
@@ -82,24 +80,27 @@ final class DebianUpgrade {
     }
 
     private static void upgrade(DebianHost host, NodeProcess node, Path file) throws Exception {
-        String commands = Files.readString(RepositoryPaths.resolve("docs/operations/upgrade-to-1.0.md"))
+        String commands = Files.readString(RepositoryPaths.resolve("docs/operations/upgrade.md"))
                 .split("# With the Debian package\n", -1)[1]
                 .split("```(sh)?\n", -1)[1];
-        host.run("exec </dev/null\n" + commands.replace("huck_1.0.0_all.deb", "'" + file + "'"));
-        assertEquals("", host.run("find /usr/share/huck -name '*-0.1.0-SNAPSHOT.jar'"));
-        assertNull(node.info("server").get("huck_version"), "the earlier build runs until its restart");
+        host.run("exec </dev/null\n" + commands.replace("huck_2.0.0_all.deb", "'" + file + "'"));
+        assertEquals("", host.run("find /usr/share/huck -name 'raft-*-1.0.0.jar'"));
+        assertEquals("1.0.0", node.info("server").get("huck_version"), "the earlier build runs until its restart");
         Await.until("the node may stop", () -> "OK".equals(node.ask("RAFT", "CANSTOP")));
         assertEquals(0, node.terminate(), node.stderr());
         node.start();
         Await.until("the node is ready", () -> "OK".equals(node.ask("RAFT", "READY", "GROUPS")));
     }
 
-    /** The earlier build lacks INCREX, so that command shows which version is in use. */
     private static void raiseVersion(NodeProcess node) throws Exception {
-        String held = String.valueOf(node.askWithRetry("INCREX", "counter"));
-        assertTrue(held.contains("lack this command"), held);
+        assertEquals(6, protocol(node));
         Await.until("the version is raised", () -> "OK".equals(node.ask("RAFT", "VERSION", "RAISE")));
-        assertEquals(List.of(1L, 1L), node.askWithRetry("INCREX", "counter"));
+        Await.until("the protocol has risen", () -> protocol(node) > 6);
+    }
+
+    private static long protocol(NodeProcess node) throws Exception {
+        List<?> configuration = (List<?>) node.askWithRetry("RAFT", "CONFIG");
+        return Long.parseLong(String.valueOf(configuration.get(configuration.indexOf("protocol") + 1)));
     }
 
     private static int nodesOnPage(NodeProcess node, String version) throws IOException {

@@ -50,7 +50,8 @@ class LauncherScriptTest {
         programs = Files.createDirectories(folder.resolve("programs"));
         builds = folder.resolve("builds");
         Files.createDirectories(root.resolve("bin/lib"));
-        for (String file : List.of("clone", "huck-sim", "lib/launch.sh")) {
+        for (String file :
+                List.of("clone", "huck-sim", "lib/launch.sh", "lib/lock.sh", "lib/build.sh", "lib/class-archive.sh")) {
             Files.copy(BIN.resolve(file), root.resolve("bin").resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
         }
         StringBuilder modules = new StringBuilder();

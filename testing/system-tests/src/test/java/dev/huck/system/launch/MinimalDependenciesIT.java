@@ -20,9 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("ci")
 class MinimalDependenciesIT {
-    private static final Pattern NEEDED = Pattern.compile("(example-clone|huck-server|raft-api|huck-common|raft-runtime|raft-core"
-            + "|log-segment|transport-redcon|slf4j-api|logback-[a-z]+|picocli|hash4j"
-            + "|netty-(buffer|codec-base|common|handler|resolver|transport[a-z-]*))-\\d.*\\.jar");
+    private static final Pattern NEEDED =
+            Pattern.compile("(example-clone|huck-server|raft-api|huck-common|raft-runtime|raft-core"
+                    + "|log-segment|transport-redcon|slf4j-api|logback-[a-z]+|picocli|hash4j"
+                    + "|netty-(buffer|codec-base|common|handler|resolver|transport[a-z-]*))-\\d.*\\.jar");
 
     @TempDir
     Path folder;

@@ -77,7 +77,7 @@ class DataOutgrowsHeapIT {
                     repeatUntilRefused(wire, push);
                     repeatUntilRefused(wire, new Object[] {"MULTI"}, push, new Object[] {"EXEC"});
                 }
-                assertEquals(1L, wire.call("EVAL_RO", "return 1", 0));
+                assertEquals(1L, wire.call("EXISTS", "queue"));
             }
             assertEquals(1L, cluster.ask("DEL", "queue"));
             cluster.awaitWrites();

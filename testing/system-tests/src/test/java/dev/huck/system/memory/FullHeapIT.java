@@ -144,7 +144,6 @@ class FullHeapIT {
         assertEquals(3, cluster.alive().size());
     }
 
-    /** {@code bin/huck-bench scenarios --only crowd} measures the same scenario with thousands of clients. */
     @Test
     @Timeout(600)
     void nodeServesAClientWhileOthersStallOrNeverReadReplies() throws Exception {

@@ -1,8 +1,5 @@
 package dev.huck.system.s3;
 
-import java.util.ArrayList;
-import dev.huck.raft.api.spi.BackupStore;
-import dev.huck.runtime.backup.BackupPath;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,11 +14,14 @@ import dev.huck.harness.NodeProcess;
 import dev.huck.harness.ProgramResult;
 import dev.huck.harness.RespTestClient;
 import dev.huck.raft.api.NodeDirectory;
+import dev.huck.raft.api.spi.BackupStore;
 import dev.huck.raft.testkit.cluster.Ports;
+import dev.huck.runtime.backup.BackupPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -191,7 +191,8 @@ class S3BackupIT {
 
     @Test
     void interruptedUploadLeavesNoObject() throws Exception {
-        BackupStore.Location object = BackupStore.locate(backups.resolve("default.backup")).orElseThrow();
+        BackupStore.Location object =
+                BackupStore.locate(backups.resolve("default.backup")).orElseThrow();
         assertThrows(IOException.class, () -> object.store().write(object.key(), 40 << 20, (at, count) -> {
             if (at > 20 << 20) {
                 server.kill();

@@ -1,15 +1,15 @@
 package dev.huck.transport.redcon.client;
 
-import dev.huck.raft.api.redis.RedisSession;
 import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.api.Arity;
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.spi.ReplySink;
 import java.util.List;
 import java.util.Locale;

@@ -1,8 +1,8 @@
 package dev.huck.transport.redcon.client;
 
-import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.spi.ReplySink;
 import java.util.ArrayList;
 import java.util.List;

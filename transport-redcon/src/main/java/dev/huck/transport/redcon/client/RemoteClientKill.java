@@ -1,8 +1,8 @@
 package dev.huck.transport.redcon.client;
 
-import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.redis.RedisSession;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,9 +1,9 @@
 package dev.huck.transport.redcon.client;
 
-import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.transport.redcon.resp.ReplyBuffer;
 import java.util.Collections;
@@ -179,8 +179,8 @@ public final class RespDispatcher {
 
     /** Like {@link #replyAfterAskingPeers}, for a command that may concern only the client with a given address. */
     void replyAfterAskingPeerOf(String address, Command kill, BiConsumer<List<String>, Reply> respond) {
-            hasUnflushedCommands = true;
-            session.replyAfterQuery(kill, new RemoteClientKill(address, kill, respond)::run);
+        hasUnflushedCommands = true;
+        session.replyAfterQuery(kill, new RemoteClientKill(address, kill, respond)::run);
     }
 
     /**

@@ -3,8 +3,8 @@ package dev.huck.example.clone.command.blocking;
 import static dev.huck.raft.api.Arity.arity;
 
 import dev.huck.example.clone.command.support.DiscardingReply;
-import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;

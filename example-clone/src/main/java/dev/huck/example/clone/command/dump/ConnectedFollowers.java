@@ -1,7 +1,7 @@
 package dev.huck.example.clone.command.dump;
 
-import dev.huck.raft.api.redis.RedisHooks;
 import dev.huck.raft.api.Node;
+import dev.huck.raft.api.redis.RedisHooks;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

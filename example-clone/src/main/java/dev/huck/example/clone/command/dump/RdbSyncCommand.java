@@ -1,7 +1,5 @@
 package dev.huck.example.clone.command.dump;
 
-import dev.huck.raft.api.redis.RedisApplier;
-import dev.huck.raft.api.redis.RedisHooks;
 import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
@@ -16,6 +14,8 @@ import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.redis.RedisApplier;
+import dev.huck.raft.api.redis.RedisHooks;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
 import java.io.IOException;

@@ -1,16 +1,15 @@
 package dev.huck.example.clone.command.dump;
 
-import dev.huck.raft.api.redis.RedisApplier;
 import static dev.huck.raft.api.Arity.arity;
 
 import dev.huck.example.clone.command.script.ScriptCommands;
 import dev.huck.example.clone.command.support.DiscardingReply;
 import dev.huck.example.clone.command.support.Fence;
 import dev.huck.example.clone.command.support.ReadOnlyMode;
-import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ReadyKeys;
 import dev.huck.example.clone.store.ReplicatedSettings;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
@@ -22,6 +21,7 @@ import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.redis.RedisApplier;
 import java.io.DataInput;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -159,20 +159,22 @@ public final class RedisImportCommands {
         }
         // Only this read reports the command version, because the replies of log entries must stay as they were.
         int version = applier.caller().version();
-        RedisApplier.of(applier).readHere(
-                (context, same, reply) -> {
-                    Map<String, String> ofCopy =
-                            version != 0 && version < CommandVersionGate.REDIS_8_VERSION ? Map.of() : copyFields();
-                    reply.map(STATUS_FIELDS + 1 + ofCopy.size());
-                    writeStatusFields(reply);
-                    reply.text("command-version");
-                    reply.integer(version);
-                    ofCopy.forEach((name, value) -> {
-                        reply.text(name);
-                        reply.text(value);
-                    });
-                },
-                command);
+        RedisApplier.of(applier)
+                .readHere(
+                        (context, same, reply) -> {
+                            Map<String, String> ofCopy = version != 0 && version < CommandVersionGate.REDIS_8_VERSION
+                                    ? Map.of()
+                                    : copyFields();
+                            reply.map(STATUS_FIELDS + 1 + ofCopy.size());
+                            writeStatusFields(reply);
+                            reply.text("command-version");
+                            reply.integer(version);
+                            ofCopy.forEach((name, value) -> {
+                                reply.text(name);
+                                reply.text(value);
+                            });
+                        },
+                        command);
         return true;
     }
 

@@ -1,22 +1,22 @@
 package dev.huck.example.clone.command.dump;
 
-import dev.huck.raft.api.redis.RedisWriteContext;
-import dev.huck.common.StandaloneWriteContext;
 import dev.huck.common.HashSlot;
+import dev.huck.common.StandaloneWriteContext;
 import dev.huck.common.Texts;
 import dev.huck.example.clone.command.stream.StreamPieceCommand;
 import dev.huck.example.clone.command.support.DiscardingReply;
 import dev.huck.example.clone.command.support.ReadOnlyMode;
 import dev.huck.example.clone.command.support.TransactionBuiltins;
-import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ReadyKeys;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.redis.RedisWriteContext;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,15 +1,14 @@
 package dev.huck.example.clone.command.dump;
 
-import dev.huck.raft.api.redis.RedisApplier;
 import static dev.huck.raft.api.Arity.arity;
 
 import dev.huck.example.clone.command.support.Fence;
 import dev.huck.example.clone.command.support.ReadOnlyMode;
-import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.CrossSlotCheck;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ReadyKeys;
 import dev.huck.example.clone.store.ReplicatedSettings;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
@@ -22,6 +21,7 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
+import dev.huck.raft.api.redis.RedisApplier;
 import java.io.DataInput;
 import java.io.EOFException;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package dev.huck.example.clone.command.dump;
 
-import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.TimeCorrection;

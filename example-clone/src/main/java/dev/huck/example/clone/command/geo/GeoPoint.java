@@ -2,7 +2,7 @@ package dev.huck.example.clone.command.geo;
 
 import dev.huck.example.clone.command.zset.ScoreCodec;
 import dev.huck.example.clone.command.zset.SortedSetValue;
-import dev.huck.example.clone.store.CommandVersionGate;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.ReadContext;

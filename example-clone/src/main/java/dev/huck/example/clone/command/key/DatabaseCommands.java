@@ -5,11 +5,11 @@ import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.command.support.NumericArguments;
 import dev.huck.example.clone.command.support.ReadOnlyMode;
-import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ReadyKeys;
 import dev.huck.example.clone.store.ReplicatedSettings;
 import dev.huck.example.clone.store.StoredValue;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;

@@ -1,6 +1,5 @@
 package dev.huck.example.clone.command.key;
 
-import dev.huck.raft.api.redis.RedisReadContext;
 import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
@@ -17,6 +16,7 @@ import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.command.KeySpec;
+import dev.huck.raft.api.redis.RedisReadContext;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -4,7 +4,6 @@ import static dev.huck.raft.api.Arity.arity;
 
 import dev.huck.example.clone.btree.CopyOnWriteBTree;
 import dev.huck.example.clone.store.CollectionFieldMap;
-import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
 import dev.huck.example.clone.store.IndexRange;
@@ -12,6 +11,7 @@ import dev.huck.example.clone.store.KeyAccessStats;
 import dev.huck.example.clone.store.ListValue;
 import dev.huck.example.clone.store.PackedFields;
 import dev.huck.example.clone.store.StoredValue;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;

@@ -1,7 +1,7 @@
 package dev.huck.example.clone.command.key;
 
 import dev.huck.example.clone.command.key.RecentScanCursors.Position;
-import dev.huck.example.clone.store.CommandVersionGate;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.WriteContext;
 import java.io.DataInput;

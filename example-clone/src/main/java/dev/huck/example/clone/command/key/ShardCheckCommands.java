@@ -1,13 +1,12 @@
 package dev.huck.example.clone.command.key;
 
-import dev.huck.raft.api.redis.RedisCaller;
 import static dev.huck.raft.api.Arity.arity;
 
 import dev.huck.example.clone.command.support.ShardRules;
-import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.CrossSlotCheck;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.DatabaseContents;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -17,6 +16,7 @@ import dev.huck.raft.api.CommandTips;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteHandler;
+import dev.huck.raft.api.redis.RedisCaller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,10 +1,10 @@
 package dev.huck.example.clone.command.memory;
 
 import dev.huck.example.clone.store.CommandHeapGuard;
-import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.MemoryGrants;
 import dev.huck.example.clone.store.ReplicatedSettings;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;

@@ -1,9 +1,9 @@
 package dev.huck.example.clone.command.memory;
 
-import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.LimitException;
 import dev.huck.example.clone.store.Savepoint;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.WriteContext;

@@ -4,6 +4,7 @@ import dev.huck.raft.api.StateChecksum;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.List;
+
 /**
  * A copy of the cached scripts and the function libraries, for a snapshot.
  *

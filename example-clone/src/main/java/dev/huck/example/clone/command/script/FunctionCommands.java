@@ -5,7 +5,7 @@ import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.common.Glob;
 import dev.huck.example.clone.store.CommandHeapGuard;
-import dev.huck.example.clone.store.CommandVersionGate;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;

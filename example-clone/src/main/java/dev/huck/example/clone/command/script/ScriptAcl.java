@@ -2,7 +2,7 @@ package dev.huck.example.clone.command.script;
 
 import static dev.huck.raft.api.Arity.atLeast;
 
-import dev.huck.example.clone.store.CommandVersionGate;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -112,7 +112,8 @@ public final class ScriptAcl {
 
     private String denial(WriteContext.Permission permission, Command command) {
         if (permission == WriteContext.Permission.KEY_DENIED || permission == WriteContext.Permission.CHANNEL_DENIED) {
-            return "No permissions to access a " + (permission == WriteContext.Permission.KEY_DENIED ? "key" : "channel");
+            return "No permissions to access a "
+                    + (permission == WriteContext.Permission.KEY_DENIED ? "key" : "channel");
         }
         CommandSpec spec = commands.spec(command);
         return "User " + String.valueOf(name).split(" ", 2)[0] + " has no permissions to run the '"
@@ -122,7 +123,8 @@ public final class ScriptAcl {
     /** Implements {@code redis.acl_check_cmd}: whether the script's user may run the command. */
     boolean isPermitted(WriteContext context, Command command) {
         WriteContext.Permission permission = context.permission(name, command, false);
-        if (permission == WriteContext.Permission.UNKNOWN_COMMAND || CommandVersionGate.isUnknownToAcl(context, command)) {
+        if (permission == WriteContext.Permission.UNKNOWN_COMMAND
+                || CommandVersionGate.isUnknownToAcl(context, command)) {
             throw new CommandException("ERR Invalid command passed to redis.acl_check_cmd()");
         }
         return permission == WriteContext.Permission.GRANTED;

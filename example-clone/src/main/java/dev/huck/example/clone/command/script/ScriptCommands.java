@@ -8,10 +8,10 @@ import dev.huck.example.clone.command.script.EvalVariant.FirstArgument;
 import dev.huck.example.clone.command.support.ReadOnlyMode;
 import dev.huck.example.clone.command.support.ShardRules.ScriptScope;
 import dev.huck.example.clone.command.support.TransactionBuiltins;
-import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ReadyKeys;
 import dev.huck.example.clone.store.ReplicatedSettings;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
@@ -104,7 +104,11 @@ public final class ScriptCommands {
             table.write(spec.name(), spec.arity(), call, any -> spec);
         } else {
             WriteHandler run = (context, command, reply) -> run(context, command, reply, kind);
-            table.write(spec.name(), spec.arity(), run, any -> spec.check(command -> ScriptSyntax.checkEval(command, kind)));
+            table.write(
+                    spec.name(),
+                    spec.arity(),
+                    run,
+                    any -> spec.check(command -> ScriptSyntax.checkEval(command, kind)));
         }
     }
 
@@ -424,7 +428,9 @@ public final class ScriptCommands {
     }
 
     FunctionLibrary storedLibrary(byte[] stored) throws IOException {
-        return library(CapturedScripts.withFirstByte(stored, '#'), stored[0] == '#' ? ScriptEngineLoader.LEGACY_REVISION : stored[0]);
+        return library(
+                CapturedScripts.withFirstByte(stored, '#'),
+                stored[0] == '#' ? ScriptEngineLoader.LEGACY_REVISION : stored[0]);
     }
 
     public ScriptParts parts() {

@@ -1,17 +1,16 @@
 package dev.huck.example.clone.command.script;
 
-import dev.huck.raft.api.redis.RedisWriteContext;
 import dev.huck.example.clone.command.stream.StreamReadOptions;
 import dev.huck.example.clone.command.support.ShardRules;
 import dev.huck.example.clone.command.support.ShardRules.ScriptScope;
 import dev.huck.example.clone.store.CommandHeapGuard;
-import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.CrossSlotCheck;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.KeyReporter;
 import dev.huck.example.clone.store.LimitException;
-import dev.huck.example.clone.store.Redis74Syntax;
 import dev.huck.example.clone.store.ReplicatedSettings;
+import dev.huck.example.clone.version.CommandVersionGate;
+import dev.huck.example.clone.version.Redis74Syntax;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
@@ -19,6 +18,7 @@ import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.internal.ReservedErrors;
+import dev.huck.raft.api.redis.RedisWriteContext;
 import dev.huck.raft.api.redis.ScriptEngine;
 import java.io.IOException;
 import java.util.ArrayList;

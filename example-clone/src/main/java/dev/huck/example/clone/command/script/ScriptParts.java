@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+
 /** The libraries and loaded scripts as named parts, which the shards exchange. */
 public final class ScriptParts {
     private static final String LIBRARY_PART = "library ";

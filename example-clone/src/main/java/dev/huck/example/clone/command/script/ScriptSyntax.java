@@ -3,6 +3,7 @@ package dev.huck.example.clone.command.script;
 import dev.huck.example.clone.command.script.EvalVariant.FirstArgument;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
+
 /** Checks the arguments of the commands for scripts, in the order in which Redis does. */
 final class ScriptSyntax {
     private ScriptSyntax() {}

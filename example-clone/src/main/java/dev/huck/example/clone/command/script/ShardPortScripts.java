@@ -1,9 +1,8 @@
 package dev.huck.example.clone.command.script;
 
-import dev.huck.raft.api.redis.RedisCaller;
 import static dev.huck.raft.api.Arity.atLeast;
 
-import dev.huck.example.clone.store.CommandVersionGate;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -11,6 +10,7 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.redis.RedisCaller;
 import java.io.IOException;
 import java.util.Arrays;
 

@@ -1,8 +1,8 @@
 package dev.huck.example.clone.command.set;
 
-import dev.huck.raft.api.Command;
 import dev.huck.example.clone.store.CollectionFieldMap;
-import dev.huck.example.clone.store.CommandVersionGate;
+import dev.huck.example.clone.version.CommandVersionGate;
+import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.ReadContext;
 import java.util.ArrayList;

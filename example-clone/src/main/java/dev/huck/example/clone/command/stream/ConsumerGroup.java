@@ -2,7 +2,7 @@ package dev.huck.example.clone.command.stream;
 
 import dev.huck.example.clone.btree.BTreePrefixView;
 import dev.huck.example.clone.store.CommandHeapGuard;
-import dev.huck.example.clone.store.CommandVersionGate;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.WriteContext;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

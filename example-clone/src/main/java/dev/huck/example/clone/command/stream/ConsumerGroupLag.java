@@ -1,6 +1,6 @@
 package dev.huck.example.clone.command.stream;
 
-import dev.huck.example.clone.store.CommandVersionGate;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.ReadContext;
 import org.jspecify.annotations.Nullable;
 

@@ -4,8 +4,8 @@ import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.command.stream.ConsumerGroup.PendingEntry;
 import dev.huck.example.clone.store.CommandHeapGuard;
-import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.ExpiryIndex;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Reply;

@@ -1,8 +1,8 @@
 package dev.huck.example.clone.command.stream;
 
 import dev.huck.example.clone.command.stream.ConsumerGroup.PendingEntry;
-import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.ReplicationEffects;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.WriteContext;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

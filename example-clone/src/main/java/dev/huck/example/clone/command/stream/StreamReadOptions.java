@@ -1,7 +1,7 @@
 package dev.huck.example.clone.command.stream;
 
-import dev.huck.example.clone.store.CommandVersionGate;
-import dev.huck.example.clone.store.Redis74Syntax;
+import dev.huck.example.clone.version.CommandVersionGate;
+import dev.huck.example.clone.version.Redis74Syntax;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.ReadContext;

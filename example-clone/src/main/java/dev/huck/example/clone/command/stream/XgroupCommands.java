@@ -5,11 +5,11 @@ import static dev.huck.raft.api.Arity.atLeast;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.huck.example.clone.command.stream.ConsumerGroup.GroupConsumer;
-import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
 import dev.huck.example.clone.store.ReadyKeys;
 import dev.huck.example.clone.store.StoredValue;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;

@@ -3,10 +3,10 @@ package dev.huck.example.clone.command.stream;
 import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.store.CommandHeapGuard;
-import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ReadyKeys;
 import dev.huck.example.clone.store.StoredValue;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;

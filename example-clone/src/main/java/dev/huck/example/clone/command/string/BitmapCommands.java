@@ -4,10 +4,10 @@ import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.store.CommandHeapGuard;
-import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;
 import dev.huck.example.clone.store.StoredValue;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;

@@ -69,8 +69,9 @@ final class IncrexCommand {
     }
 
     private static LongDouble parse(byte[] digits, IncrexOptions options) {
-        LongDouble number =
-                options.isFloat ? LongDouble.parse(digits) : LongDouble.of(Command.parseInteger(digits, 0, digits.length));
+        LongDouble number = options.isFloat
+                ? LongDouble.parse(digits)
+                : LongDouble.of(Command.parseInteger(digits, 0, digits.length));
         if (number.isInfinite()) {
             throw new CommandException("ERR value cannot be Infinity");
         }

@@ -1,7 +1,7 @@
 package dev.huck.example.clone.command.string;
 
 import com.dynatrace.hash4j.hashing.Hashing;
-import dev.huck.example.clone.store.CommandVersionGate;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.ReadContext;

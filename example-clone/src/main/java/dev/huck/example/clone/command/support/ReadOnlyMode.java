@@ -1,6 +1,6 @@
 package dev.huck.example.clone.command.support;
 
-import dev.huck.example.clone.store.CommandVersionGate;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;

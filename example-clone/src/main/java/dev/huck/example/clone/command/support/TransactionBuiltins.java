@@ -1,6 +1,5 @@
 package dev.huck.example.clone.command.support;
 
-import dev.huck.raft.api.redis.RedisWriteContext;
 import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
@@ -11,6 +10,7 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.redis.RedisWriteContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -49,12 +49,14 @@ public final class TransactionBuiltins {
                 .write(
                         "publish",
                         arity(2),
-                        (context, command, reply) -> RedisWriteContext.of(context).publish(command.bytes(0), command.bytes(1), reply),
+                        (context, command, reply) ->
+                                RedisWriteContext.of(context).publish(command.bytes(0), command.bytes(1), reply),
                         spec -> spec.flags("pubsub"))
                 .write(
                         "spublish",
                         arity(2),
-                        (context, command, reply) -> RedisWriteContext.of(context).publishToShard(command.bytes(0), command.bytes(1), reply),
+                        (context, command, reply) ->
+                                RedisWriteContext.of(context).publishToShard(command.bytes(0), command.bytes(1), reply),
                         spec -> spec.flags("pubsub"))
                 .read("info", atLeast(0), (context, command, reply) -> info(database, command, reply))
                 .container("pubsub", "Tells about subscriptions in the cluster.")

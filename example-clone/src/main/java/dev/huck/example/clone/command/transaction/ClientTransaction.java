@@ -1,6 +1,5 @@
 package dev.huck.example.clone.command.transaction;
 
-import dev.huck.raft.api.redis.RedisCaller;
 import dev.huck.example.clone.command.script.ScriptCommands;
 import dev.huck.example.clone.command.support.NumericArguments;
 import dev.huck.example.clone.command.support.TransactionBuiltins;
@@ -10,6 +9,7 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.redis.RedisCaller;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -263,7 +263,8 @@ public final class ClientTransaction implements RedisCaller.Transaction {
     private Command echoOfInfo(Caller caller, Command info) {
         List<String> sections =
                 IntStream.range(0, info.count()).mapToObj(info::string).toList();
-        Result result = RedisCaller.of(caller).info(sections).toCompletableFuture().join();
+        Result result =
+                RedisCaller.of(caller).info(sections).toCompletableFuture().join();
         if (result instanceof Result.Error error) {
             throw new CommandException("EXECABORT Transaction discarded because of: " + error.message());
         }

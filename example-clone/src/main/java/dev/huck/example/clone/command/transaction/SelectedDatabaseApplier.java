@@ -1,10 +1,9 @@
 package dev.huck.example.clone.command.transaction;
 
-import dev.huck.raft.api.redis.RedisApplier;
 import static dev.huck.raft.api.Arity.atLeast;
 
-import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
@@ -16,6 +15,7 @@ import dev.huck.raft.api.ReadHandler;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Responder;
 import dev.huck.raft.api.WriteHandler;
+import dev.huck.raft.api.redis.RedisApplier;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
 import java.util.concurrent.Callable;

@@ -1,8 +1,5 @@
 package dev.huck.example.clone.command.transaction;
 
-import dev.huck.raft.api.redis.RedisApplier;
-import dev.huck.raft.api.redis.RedisCaller;
-import dev.huck.raft.api.redis.RedisWriteContext;
 import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
@@ -12,11 +9,12 @@ import dev.huck.example.clone.command.support.NumericArguments;
 import dev.huck.example.clone.command.support.ReadOnlyMode;
 import dev.huck.example.clone.command.support.TransactionBuiltins;
 import dev.huck.example.clone.command.transaction.ClientTransaction.WatchedKeys;
-import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ReadyKeys;
 import dev.huck.example.clone.store.WatchedKey;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -24,8 +22,10 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
-import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.command.KeySpec;
+import dev.huck.raft.api.redis.RedisApplier;
+import dev.huck.raft.api.redis.RedisCaller;
+import dev.huck.raft.api.redis.RedisWriteContext;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -260,17 +260,18 @@ public final class TransactionCommands {
         }
         // This replica may lag, so a linearizable read decides. Otherwise it would refuse writes after a promotion.
         Runnable confirm = transaction.requireConfirmation();
-        RedisApplier.of(applier).readHere(
-                (context, ignored, reply) -> {
-                    String refusal = readOnly.refusal(context);
-                    if (refusal != null && isWrite(command)) {
-                        reply.error(refusal);
-                    } else {
-                        confirm.run();
-                        reply.simple("QUEUED");
-                    }
-                },
-                WITHOUT_KEYS);
+        RedisApplier.of(applier)
+                .readHere(
+                        (context, ignored, reply) -> {
+                            String refusal = readOnly.refusal(context);
+                            if (refusal != null && isWrite(command)) {
+                                reply.error(refusal);
+                            } else {
+                                confirm.run();
+                                reply.simple("QUEUED");
+                            }
+                        },
+                        WITHOUT_KEYS);
     }
 
     /** A shard gets the commands only together with {@code EXEC}, whose error then gives the reason. */
@@ -327,16 +328,17 @@ public final class TransactionCommands {
         }
         RedisCaller.of(caller).attach(transaction);
         WatchedKeys watch = transaction.watch(caller, command, database.lastChange());
-        RedisApplier.of(applier).readHere(
-                (context, same, reply) -> {
-                    for (int i = 0; i < same.count(); i++) {
-                        // If the key has just expired, this lookup makes the log record the current time first.
-                        database.exists(context, same.bytes(i));
-                    }
-                    watch.since(context.appliedNanos());
-                    reply.ok();
-                },
-                command);
+        RedisApplier.of(applier)
+                .readHere(
+                        (context, same, reply) -> {
+                            for (int i = 0; i < same.count(); i++) {
+                                // If the key has just expired, this lookup makes the log record the current time first.
+                                database.exists(context, same.bytes(i));
+                            }
+                            watch.since(context.appliedNanos());
+                            reply.ok();
+                        },
+                        command);
     }
 
     /** Returns the commands of a logged transaction that needs no memory; any other command by itself. */

@@ -2,7 +2,7 @@ package dev.huck.example.clone.command.zset;
 
 import dev.huck.example.clone.command.support.LongDouble;
 import dev.huck.example.clone.command.support.ShortestDouble;
-import dev.huck.example.clone.store.CommandVersionGate;
+import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.ReadContext;
 import java.math.BigDecimal;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 
 import dev.huck.example.clone.rdb.RdbFile;
 import dev.huck.example.clone.rdb.RdbFormat;
-import dev.huck.example.clone.store.CommandVersionGate;
 import dev.huck.example.clone.store.Database;
+import dev.huck.example.clone.version.CommandVersionGate;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;

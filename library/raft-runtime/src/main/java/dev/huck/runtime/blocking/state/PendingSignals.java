@@ -96,8 +96,7 @@ public final class PendingSignals {
     }
 
     /** Removes and returns the next signal; null if no signal remains. */
-    public @Nullable
-    WakeSignal poll() {
+    public @Nullable WakeSignal poll() {
         if (isEmpty()) {
             return null;
         }

@@ -1,8 +1,8 @@
 package dev.huck.runtime.group.connection;
 
-import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.ReadOptions;
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.runtime.connection.ConnectionSettings;
 import dev.huck.runtime.reply.RecordedOutput;
 import java.util.List;

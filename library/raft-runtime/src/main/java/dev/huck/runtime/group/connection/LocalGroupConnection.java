@@ -1,8 +1,8 @@
 package dev.huck.runtime.group.connection;
 
-import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.ReadOptions;
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.runtime.connection.ConnectionSettings;
 import dev.huck.runtime.connection.GroupChannel;
 import dev.huck.runtime.connection.ResolvedCommand;
@@ -69,7 +69,9 @@ public final class LocalGroupConnection implements GroupConnection {
             submit(command, options, settings);
         } else {
             commands++;
-            channel(settings).submitReserved(resolved == null ? channel.resolve(command, channel.lookUp(command)) : resolved, options);
+            channel(settings)
+                    .submitReserved(
+                            resolved == null ? channel.resolve(command, channel.lookUp(command)) : resolved, options);
         }
     }
 

@@ -31,9 +31,7 @@ public final class GroupFrames {
     }
 
     public static ByteBuffer putHeader(ByteBuffer out, long clusterId, long groupId) {
-        return out.putShort((short) VERSION)
-                .putLong(clusterId)
-                .putLong(groupId);
+        return out.putShort((short) VERSION).putLong(clusterId).putLong(groupId);
     }
 
     /** Packs frames into a bundle. It needs no checksum, because each frame has one. */

@@ -97,8 +97,7 @@ public final class ReplicaEnvironment implements NodeEnvironment {
     public VersionLimit versionLimit() {
         ConfigurationInfo inUse = cluster.get().configuration();
         return new VersionLimit(
-                inUse.protocol(),
-                identity.kind().equals(Groups.DEFAULT) ? inUse.machine() : VersionLimit.UNLIMITED);
+                inUse.protocol(), identity.kind().equals(Groups.DEFAULT) ? inUse.machine() : VersionLimit.UNLIMITED);
     }
 
     @Override

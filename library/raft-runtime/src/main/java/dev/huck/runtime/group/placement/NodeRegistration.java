@@ -5,15 +5,12 @@ import dev.huck.raft.api.admin.NodeStatus;
 import dev.huck.runtime.group.directory.DirectoryCommands;
 import dev.huck.runtime.group.directory.GroupDirectory;
 import dev.huck.runtime.group.directory.NodeAttributes;
-import dev.huck.runtime.logging.EngineLogger;
-import org.slf4j.Logger;
 
 /**
  * Records this node's {@link NodeAttributes} in the directory. A cluster that uses none of them records nothing. Used on the
  * thread for groups.
  */
 public final class NodeRegistration {
-    private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     private final Options options;
     private final DirectoryClient directory;
@@ -42,6 +39,6 @@ public final class NodeRegistration {
         if (isRecorded || !step.isIdle()) {
             return;
         }
-            step.start(directory.write(DirectoryCommands.node(self, wanted)));
+        step.start(directory.write(DirectoryCommands.node(self, wanted)));
     }
 }

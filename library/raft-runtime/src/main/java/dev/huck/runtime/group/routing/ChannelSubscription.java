@@ -1,8 +1,8 @@
 package dev.huck.runtime.group.routing;
 
-import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;

@@ -1,9 +1,9 @@
 package dev.huck.runtime.group.routing;
 
-import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.runtime.connection.GroupChannel;
 import dev.huck.runtime.connection.ResolvedCommand;
 import dev.huck.runtime.group.connection.GroupConnection;
@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+
 /** A {@link GroupRoute}'s connection to one replica, with its unanswered commands. Guarded by the {@link RouterLock}. */
 final class ReplicaLink implements GroupConnection.Listener {
     private final GroupRoute route;

@@ -55,8 +55,7 @@ public final class PendingMessages {
     }
 
     /** Removes and returns the next message; null if no message remains. */
-    public @Nullable
-    Numbered poll() {
+    public @Nullable Numbered poll() {
         Numbered next = messages.poll();
         if (next == null) {
             next = gap;

@@ -1,12 +1,12 @@
 package dev.huck.runtime.group.relay;
 
-import dev.huck.raft.api.redis.RedisSession;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.ReadOptions;
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.runtime.connection.ConnectionSettings;
 import dev.huck.runtime.env.Disk;
 import dev.huck.runtime.env.ReplicaIdentity;

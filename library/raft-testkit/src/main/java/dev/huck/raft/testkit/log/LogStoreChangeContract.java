@@ -15,13 +15,13 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** The part of {@link LogStoreContract} that tests changes and reads, and applies to all stores, durable or not. */
-public abstract class LogStoreChangeContract extends LogStoreFixture {
+abstract class LogStoreChangeContract extends LogStoreFixture {
     private static final String LOCKED =
             "deadlock in a sink that uses the store: read() must not hold a lock while it calls"
                     + " its sink (see LogStore.read)";
 
     /** Lets a store's test class inherit the tests of changes and reads. */
-    protected LogStoreChangeContract() {}
+    LogStoreChangeContract() {}
 
     @Test
     public void aNewLogIsEmpty() throws IOException {

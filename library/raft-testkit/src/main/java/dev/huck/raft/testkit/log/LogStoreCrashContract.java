@@ -12,12 +12,12 @@ import org.junit.jupiter.api.Test;
  * The part of {@link LogStoreContract} that tests crashes between any two disk operations, and disk operations that
  * fail.
  */
-public abstract class LogStoreCrashContract extends LogStoreChangeContract {
+abstract class LogStoreCrashContract extends LogStoreChangeContract {
     private static final int CRASHES = 200;
     private static final int BRIEF_CRASHES = 50;
 
     /** Lets a store's test class inherit the crash tests. */
-    protected LogStoreCrashContract() {}
+    LogStoreCrashContract() {}
 
     @Test
     @Tag("long")

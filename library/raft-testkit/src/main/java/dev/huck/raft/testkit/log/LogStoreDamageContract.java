@@ -18,12 +18,12 @@ import org.junit.jupiter.api.Test;
  * The part of {@link LogStoreContract} that damages synced entries and checks that no other entries are lost. Needs
  * {@link #faults}.
  */
-public abstract class LogStoreDamageContract extends LogStoreRecordsContract {
+abstract class LogStoreDamageContract extends LogStoreRecordsContract {
     private static final int PAYLOAD_BYTES = 200;
     private static final int ROUNDS = 12;
 
     /** Lets a store's test class inherit the tests of damaged entries. */
-    protected LogStoreDamageContract() {}
+    LogStoreDamageContract() {}
 
     /** All intact entries stay readable when other entries are damaged. */
     @Test

@@ -18,12 +18,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The part of {@link LogStoreContract} that tests the detection of damaged records. */
-public abstract class LogStoreRecordsContract extends LogStoreCrashContract {
+abstract class LogStoreRecordsContract extends LogStoreCrashContract {
     /** A payload size that is larger than a single write of any store. */
     private static final int LARGE = 1_200_000;
 
     /** Lets a store's test class inherit the tests of damaged records. */
-    protected LogStoreRecordsContract() {}
+    LogStoreRecordsContract() {}
 
     @Test
     public void aDamagedEntryIsReportedByItsIndexAndNeverHandedOver() throws IOException {

@@ -1,8 +1,8 @@
 package dev.huck.raft.testkit.transport;
 
-import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Result;
@@ -11,6 +11,7 @@ import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.api.spi.TransportProvider;
+import dev.huck.raft.testkit.transport.session.IdleSession;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
-import dev.huck.raft.api.Arity;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.DataInput;
 import java.io.IOException;

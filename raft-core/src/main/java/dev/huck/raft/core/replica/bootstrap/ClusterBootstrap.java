@@ -244,8 +244,7 @@ public final class ClusterBootstrap {
     }
 
     /**
-     * Handles a status answer, which is the only way to discover a member of the first release, as such nodes send no
-     * introductions.
+     * Handles a status answer, which shows a member of a cluster even if its introduction is missing.
      */
     public void onStatusAnswer(MemberStatusMessage.StatusReply answer, String sender, long cluster) {
         if (answer.call() == self.storeId() && cluster != 0 && discovered.get(answer.storeId()) == null) {

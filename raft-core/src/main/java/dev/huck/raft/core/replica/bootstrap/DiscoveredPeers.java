@@ -31,7 +31,7 @@ final class DiscoveredPeers {
      *
      * @param address the address from which the node answered
      * @param isMember whether the node belongs to a cluster
-     * @param introduction the node's introduction; null for a node of the first release, which can't send one
+     * @param introduction the node's introduction; null if only its status has arrived
      * @param seenAt when the node answered, in monotonic nanoseconds
      */
     record DiscoveredPeer(String address, boolean isMember, @Nullable BootstrapAnnouncement introduction, long seenAt) {

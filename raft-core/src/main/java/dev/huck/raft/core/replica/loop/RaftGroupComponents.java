@@ -220,9 +220,7 @@ final class RaftGroupComponents {
                 record.storeId(),
                 cluster::reportedMetrics,
                 host.environment().wallNanos());
-        this.clocks = replica == null
-                ? new ClockMessenger(environment, thread, peers, raft, host.clock())
-                : null;
+        this.clocks = replica == null ? new ClockMessenger(environment, thread, peers, raft, host.clock()) : null;
         this.peerTransports = new PeerTransportCaller(host, thread, peers, machine::appliedIndex);
         this.shutdown = new GracefulShutdown(
                 environment,

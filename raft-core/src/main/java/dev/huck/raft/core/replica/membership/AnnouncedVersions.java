@@ -1,12 +1,13 @@
 package dev.huck.raft.core.replica.membership;
 
-import java.util.function.BooleanSupplier;
 import dev.huck.runtime.cluster.Configuration;
 import dev.huck.runtime.cluster.Member;
 import dev.huck.runtime.cluster.VersionLimit;
 import dev.huck.runtime.env.NodeEnvironment;
 import dev.huck.runtime.process.VersionHold;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+
 /** Decides which versions a node may announce: those that its hold, the other groups and its replay allow. */
 final class AnnouncedVersions {
     private final NodeEnvironment environment;

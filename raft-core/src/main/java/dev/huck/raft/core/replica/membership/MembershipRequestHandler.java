@@ -319,8 +319,7 @@ public final class MembershipRequestHandler {
         long voters = joined.members().stream()
                 .filter(member -> !member.equals(newcomer) && member.votingStatus() != VotingStatus.LEARNER)
                 .count();
-        return voters >= GroupDirectory.MAX_VOTERS
-                && hasGroups.getAsBoolean();
+        return voters >= GroupDirectory.MAX_VOTERS && hasGroups.getAsBoolean();
     }
 
     private void reply(Member newcomer, boolean accepted, String message) {

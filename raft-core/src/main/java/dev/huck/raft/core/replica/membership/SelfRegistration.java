@@ -393,7 +393,8 @@ public final class SelfRegistration {
                             target,
                             0,
                             new JoinRequest(
-                                    versions.announced(seen.configuration()).withVotingStatus(Member.VotingStatus.VOTER),
+                                    versions.announced(seen.configuration())
+                                            .withVotingStatus(Member.VotingStatus.VOTER),
                                     false,
                                     false));
                 }

@@ -33,11 +33,7 @@ public final class ClockMessenger implements ClockPoller.Cluster {
     private Configuration planned = Configuration.EMPTY;
 
     public ClockMessenger(
-            NodeEnvironment environment,
-            EventThread thread,
-            PeerMessenger peers,
-            Raft raft,
-            ClusterClock clock) {
+            NodeEnvironment environment, EventThread thread, PeerMessenger peers, Raft raft, ClusterClock clock) {
         this.peers = peers;
         this.raft = raft;
         this.clock = clock;

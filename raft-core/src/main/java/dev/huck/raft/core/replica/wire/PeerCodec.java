@@ -1,10 +1,10 @@
 package dev.huck.raft.core.replica.wire;
 
-import dev.huck.runtime.entry.CommittedTerms;
-import dev.huck.runtime.message.RaftMessage;
 import dev.huck.runtime.cluster.Member;
 import dev.huck.runtime.entry.Checksums;
+import dev.huck.runtime.entry.CommittedTerms;
 import dev.huck.runtime.message.PeerMessage;
+import dev.huck.runtime.message.RaftMessage;
 import dev.huck.runtime.storage.DataDirectoryIncarnation;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -95,7 +95,8 @@ public final class PeerCodec {
         PeerFrameReader in = new PeerFrameReader(frame, end);
         int version = in.u16();
         if (version < 1 || version > newest) {
-            throw new MalformedFrameException("protocol version " + version + " unknown; this node speaks up to " + newest);
+            throw new MalformedFrameException(
+                    "protocol version " + version + " unknown; this node speaks up to " + newest);
         }
         long clusterId = in.i64();
         long groupId = in.i64();

@@ -110,8 +110,7 @@ final class PeerMessageDecoder {
                         in.bool(),
                         in.remaining() > 0 && in.bool(),
                         in.remaining() > 0 ? in.position() : LogPosition.START);
-            case CONFIRM_JOIN ->
-                new ConfirmJoin(in.i64(), in.position(), in.remaining() > 0 ? in.text() : "");
+            case CONFIRM_JOIN -> new ConfirmJoin(in.i64(), in.position(), in.remaining() > 0 ? in.text() : "");
             case JOIN_REPLY -> new JoinReply(in.i64(), in.bool(), in.text());
             case INVITATION -> new JoinInvitation(in.text(), in.bool());
             case BOOTSTRAP_ANNOUNCEMENT ->
@@ -208,8 +207,7 @@ final class PeerMessageDecoder {
         return in.remaining() == 0 ? null : new Applied(in.i64(), in.i64());
     }
 
-    private static Append append(long from, long to, long term, PeerFrameReader in)
-            throws MalformedFrameException {
+    private static Append append(long from, long to, long term, PeerFrameReader in) throws MalformedFrameException {
         long stream = in.i64();
         long round = in.i64();
         LogPosition previous = in.position();

@@ -1,6 +1,5 @@
 package dev.huck.raft.core.replica.wire;
 
-import dev.huck.runtime.message.RaftMessageHandler;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.runtime.cluster.EnumCodes;
@@ -36,6 +35,7 @@ import dev.huck.runtime.message.RaftMessage.ServeChunk;
 import dev.huck.runtime.message.RaftMessage.SnapshotReply;
 import dev.huck.runtime.message.RaftMessage.TimeoutNow;
 import dev.huck.runtime.message.RaftMessage.VoteReply;
+import dev.huck.runtime.message.RaftMessageHandler;
 import dev.huck.runtime.message.TransportMessage;
 import java.util.List;
 import java.util.Map;

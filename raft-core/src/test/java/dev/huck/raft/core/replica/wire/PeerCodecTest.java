@@ -1,8 +1,7 @@
 package dev.huck.raft.core.replica.wire;
 
-import dev.huck.runtime.storage.DataDirectoryIncarnation;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -12,6 +11,7 @@ import dev.huck.runtime.message.PeerMessage;
 import dev.huck.runtime.message.RaftMessage.Append;
 import dev.huck.runtime.message.RaftMessage.InstallSnapshot;
 import dev.huck.runtime.message.RaftMessage.TimeoutNow;
+import dev.huck.runtime.storage.DataDirectoryIncarnation;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -94,12 +94,15 @@ class PeerCodecTest {
     @Test
     void everyMessageButOneWithCommittedTermsIsUnderstoodInTheOldestProtocol() throws MalformedFrameException {
         for (PeerMessage message : SamplePeerMessages.messages()) {
-            byte[] frame = PeerCodec.encode(new PeerEnvelope(1, 0, 2, "a:1", new DataDirectoryIncarnation(1, 1), 0, message));
+            byte[] frame =
+                    PeerCodec.encode(new PeerEnvelope(1, 0, 2, "a:1", new DataDirectoryIncarnation(1, 1), 0, message));
             assertFalse(PeerCodec.hasOldForm(frame, message));
-            if (message instanceof InstallSnapshot install && !install.committed().ends().isEmpty()) {
+            if (message instanceof InstallSnapshot install
+                    && !install.committed().ends().isEmpty()) {
                 assertThrows(MalformedFrameException.class, () -> PeerCodec.decode(frame, 6));
             } else {
-                assertEquals(message.getClass(), PeerCodec.decode(frame, 6).message().getClass());
+                assertEquals(
+                        message.getClass(), PeerCodec.decode(frame, 6).message().getClass());
             }
         }
     }

@@ -132,9 +132,7 @@ public final class SimClusterHealth {
         return process != null
                 && cluster.application().isUpToDate(process)
                 && !(isDivergenceDetectable(host, configuration)
-                        && corruption.mustBeDetected(
-                                host,
-                                cluster.comparesOften()));
+                        && corruption.mustBeDetected(host, cluster.comparesOften()));
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.huck.raft.testkit.sim.cluster;
 
 import static dev.huck.runtime.cluster.Member.SupportedVersions.OLDEST_PROTOCOL;
+
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.NodeListener;
 import dev.huck.raft.api.Options;

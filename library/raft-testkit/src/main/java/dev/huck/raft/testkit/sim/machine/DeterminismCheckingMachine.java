@@ -1,10 +1,5 @@
 package dev.huck.raft.testkit.sim.machine;
 
-import dev.huck.raft.api.spi.ByteConnection;
-import dev.huck.raft.api.spi.ByteHandler;
-import java.util.function.Function;
-import java.util.List;
-import dev.huck.raft.api.redis.RedisApplier;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
@@ -17,13 +12,16 @@ import dev.huck.raft.api.Query;
 import dev.huck.raft.api.ReadHandler;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Responder;
+import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.StateChecksum;
 import dev.huck.raft.api.TimeCorrection;
-import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
 import dev.huck.raft.api.internal.MissingArgumentException;
+import dev.huck.raft.api.redis.RedisApplier;
+import dev.huck.raft.api.spi.ByteConnection;
+import dev.huck.raft.api.spi.ByteHandler;
 import dev.huck.raft.testkit.check.DeterminismCheck;
 import dev.huck.raft.testkit.check.StateMachineSafetyCheck;
 import dev.huck.raft.testkit.sim.world.SimRandom;
@@ -33,8 +31,10 @@ import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -279,7 +279,8 @@ public final class DeterminismCheckingMachine extends ForwardingMachine implemen
     public void timeCorrected(WriteContext context, TimeCorrection correction) throws IOException {
         beforeApply(context);
         try {
-            TimeCorrection.Handler handler = delegate().capability(TimeCorrection.Handler.class).orElse(null);
+            TimeCorrection.Handler handler =
+                    delegate().capability(TimeCorrection.Handler.class).orElse(null);
             if (handler != null) {
                 handler.timeCorrected(context, correction);
             }

@@ -1,6 +1,7 @@
 package dev.huck.raft.testkit.sim.machine;
 
 import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
@@ -12,7 +13,6 @@ import dev.huck.raft.api.ShortReads;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.WriteContext;
-import dev.huck.raft.api.Arity;
 import dev.huck.raft.testkit.check.SimClientOperation.OperationType;
 import dev.huck.raft.testkit.check.StateMachineSafetyCheck;
 import dev.huck.raft.testkit.sim.world.SimRandom;

@@ -2,6 +2,7 @@ package dev.huck.raft.testkit.sim.world;
 
 import java.util.Arrays;
 import java.util.BitSet;
+
 /** The content of a file of a {@link SimDisk}, independent of its name. */
 final class Inode {
     private static final int BLOCK = SimDisk.BLOCK;

@@ -1,7 +1,7 @@
 package dev.huck.raft.testkit.sim.world;
 
-import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.api.spi.Session;
@@ -91,7 +91,9 @@ public final class SimConnection implements ClientConnection {
         List<byte[]> prefixes = broadcast ? List.of(new byte[0]) : List.of();
         toServer(EventType.COMMANDS, 0, () -> {
             if (session != null && process.servesClients()) {
-                RedisSession.of(session).track(new RedisSession.TrackingOptions(prefixes, false, (same, keys) -> writeInvalidations(keys)));
+                RedisSession.of(session)
+                        .track(new RedisSession.TrackingOptions(
+                                prefixes, false, (same, keys) -> writeInvalidations(keys)));
                 session.flush();
             }
         });

@@ -1,14 +1,13 @@
 package dev.huck.raft.testkit.sim.cluster;
 
-import dev.huck.raft.api.Client;
-import dev.huck.raft.api.Command;
-import java.util.function.Consumer;
-import dev.huck.raft.api.Node;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Node;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.api.spi.Lane;
@@ -22,6 +21,7 @@ import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimWorld;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class SimNetworkTest {
@@ -142,51 +142,51 @@ class SimNetworkTest {
                 got.add((int) frame[0]);
             }
 
-    @Override
-    public long firstClientId() {
-        return 1;
-    }
+            @Override
+            public long firstClientId() {
+                return 1;
+            }
 
-    @Override
-    public boolean received(byte[] frame, Consumer<String> sender) {
-        received(frame);
-        return true;
-    }
+            @Override
+            public boolean received(byte[] frame, Consumer<String> sender) {
+                received(frame);
+                return true;
+            }
 
-    @Override
-    public void unreachable(String address) {}
+            @Override
+            public void unreachable(String address) {}
 
-    @Override
-    public boolean leads() {
-        return true;
-    }
+            @Override
+            public boolean leads() {
+                return true;
+            }
 
-    @Override
-    public boolean isMasterAt(int clusterPortIndex) {
-        return leads();
-    }
+            @Override
+            public boolean isMasterAt(int clusterPortIndex) {
+                return leads();
+            }
 
-    @Override
-    public Client client(String remote) {
-        throw new UnsupportedOperationException(
-                "this Gateway does not override client(String), which connections of other protocols need");
-    }
+            @Override
+            public Client client(String remote) {
+                throw new UnsupportedOperationException(
+                        "this Gateway does not override client(String), which connections of other protocols need");
+            }
 
-    @Override
-    public int disconnectClientsOf(String user) {
-        return 0;
-    }
+            @Override
+            public int disconnectClientsOf(String user) {
+                return 0;
+            }
 
-    @Override
-    public Node node() {
-        throw new UnsupportedOperationException(
-                "this Gateway does not override node(), which connections of other protocols need");
-    }
+            @Override
+            public Node node() {
+                throw new UnsupportedOperationException(
+                        "this Gateway does not override node(), which connections of other protocols need");
+            }
 
-    @Override
-    public boolean may(String remote, String user, String password, Command command) {
-        return true;
-    }
+            @Override
+            public boolean may(String remote, String user, String password, Command command) {
+                return true;
+            }
         });
         return process;
     }

@@ -1,0 +1,113 @@
+package dev.huck.json;
+
+import dev.huck.raft.api.Answer;
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.ReadOptions;
+import dev.huck.raft.api.Result;
+import dev.huck.raft.api.internal.Attempt;
+import dev.huck.raft.api.internal.PendingCall;
+import dev.huck.raft.api.internal.ReservedErrors;
+import dev.huck.raft.api.internal.SessionPipeline;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A proxy's call of a typed service. */
+final class ServiceCall extends PendingCall<Result> {
+    /** The command that carries a write with its idempotency key. */
+    static final String KEYED_COMMAND = "huck.once";
+
+    final @Nullable ObservedCall observed;
+    private final @Nullable String key;
+
+    private final Client client;
+    private final Command command;
+    private final @Nullable ReadOptions readOptions;
+
+    ServiceCall(Client client, Command command, boolean isWrite, CallOptions options, @Nullable ObservedCall observed) {
+        super(isWrite);
+        this.client = client;
+        this.command = command;
+        this.observed = observed;
+        readOptions = isWrite ? null : options.reads();
+        key = options.key();
+    }
+
+    /**
+     * Creates a pipeline that needs no thread of its callers.
+     *
+     * @param check gets the description of the cluster's interface, and throws to refuse the waiting calls
+     */
+    static SessionPipeline<Result> newPipeline(Client client, Duration timeout, Consumer<Result> check) {
+        return new SessionPipeline<>(
+                () -> attempt(client.ask(Command.of("RAFT", "SESSION", "OPEN"))),
+                (nanos, task) -> CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS)
+                        .execute(task),
+                timeout,
+                new SessionPipeline.Check<>(() -> attempt(client.ask(InterfaceDescription.REQUEST)), check));
+    }
+
+    private static CompletionStage<Attempt<Result>> attempt(CompletionStage<Answer> asked) {
+        return asked.thenApply(answer -> answer.outcome() == Answer.Outcome.ANSWERED
+                ? Attempt.answered(answer.result(), answer.result() instanceof Result.Int id ? id.value() : 0)
+                : Attempt.failed(
+                        answer.outcome() == Answer.Outcome.UNKNOWN,
+                        answer.result() instanceof Result.Error error ? error.message() : ""));
+    }
+
+    @Override
+    protected CompletionStage<Attempt<Result>> send(List<Object> tag) {
+        if (observed != null) {
+            observed.onSent();
+        }
+        if (tag.isEmpty()) {
+            return attempt(readOptions == null ? client.ask(command) : client.ask(readOptions, command));
+        }
+        List<Object> words = new ArrayList<>(tag.size() + 3 + command.count());
+        words.addAll(tag);
+        if (key != null) {
+            words.add(KEYED_COMMAND);
+            words.add(key);
+        }
+        words.add(command.name());
+        for (int i = 0; i < command.count(); i++) {
+            words.add(command.bytes(i));
+        }
+        return attempt(client.ask(Command.of("RAFT", words.toArray())));
+    }
+
+    @Override
+    protected void onReply() {
+        if (observed != null) {
+            observed.onReply();
+        }
+    }
+
+    @Override
+    protected void onRetryPlanned(String reason) {
+        if (observed != null) {
+            observed.onRetryPlanned(reason);
+        }
+    }
+
+    @Override
+    protected RuntimeException failure(boolean isUnknown, String reason) {
+        if (!isUnknown && ReservedErrors.isMissingGroup(reason)) {
+            return new CommandException(reason);
+        }
+        String name = command.name();
+        return isUnknown
+                ? new HuckException.OutcomeUnknown("UNKNOWN '" + name + "' may have been executed once: " + reason)
+                : new HuckException.Busy("BUSY '" + name + "' was not executed: "
+                        // A read has no effect, whatever became of its last attempt.
+                        + reason.replaceFirst("^UNKNOWN (.*?)(: the command may have been executed.*)?$", "$1"));
+    }
+}
