@@ -1,6 +1,5 @@
 package dev.huck.spring;
 
-import dev.huck.raft.api.LeaderTask;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;

@@ -1,14 +1,5 @@
 package dev.huck.engine.ratis;
 
-import java.util.function.BiConsumer;
-import dev.huck.raft.api.CommandException;
-import java.time.Duration;
-import java.util.function.IntSupplier;
-import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.Read;
-import java.util.function.Supplier;
-import java.util.TreeMap;
-import dev.huck.raft.api.Write;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;

@@ -1,10 +1,5 @@
 package dev.huck.engine.ratis;
 
-import java.util.ArrayList;
-import dev.huck.raft.api.Machine;
-import java.util.Optional;
-import dev.huck.raft.api.Read;
-import dev.huck.raft.api.Write;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;

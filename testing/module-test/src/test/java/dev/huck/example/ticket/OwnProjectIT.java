@@ -1,6 +1,5 @@
 package dev.huck.example.ticket;
 
-import dev.huck.raft.api.Node;
 import static dev.huck.example.ticket.UserProjects.ROOT;
 import static dev.huck.example.ticket.UserProjects.askNode;
 import static dev.huck.example.ticket.UserProjects.block;

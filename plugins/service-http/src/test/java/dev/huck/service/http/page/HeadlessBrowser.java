@@ -1,6 +1,5 @@
 package dev.huck.service.http.page;
 
-import dev.huck.service.http.Response;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
