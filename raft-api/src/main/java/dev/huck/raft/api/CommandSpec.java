@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  *       still use the command.
  *   <li>{@code while_subscribed}: a RESP2 client may use the command while the client has subscriptions.
  *   <li>{@code never_queued}: the command runs at once inside a transaction; the state machine can't
- *       {@linkplain Machine#takes intercept} it.
+ *       intercept it with {@code RedisHooks.takes}.
  *   <li>{@code reserved}: a built-in command that a state machine can't replace with its own.
  * </ul>
  *

@@ -22,7 +22,7 @@ public interface RedisApplier extends Applier {
     }
 
     /**
-     * Like {@link #read(ReadHandler, Command)}, but always at {@link Consistency#HIGH} and on the client's own node,
+     * Like {@link #read(ReadHandler, Command)}, but always at {@link dev.huck.raft.api.Consistency#HIGH} and on the client's own node,
      * regardless of the connection's read options. The handler may record the state that it saw in the connection's
      * {@linkplain RedisCaller#attach attachment}: later replies to this client never reflect an older state.
      *
@@ -54,7 +54,7 @@ public interface RedisApplier extends Applier {
     }
 
     /**
-     * Adapts a handler for {@link CommandTable.Builder#takeover}.
+     * Adapts a handler for {@link dev.huck.raft.api.CommandTable.Builder#takeover}.
      *
      * @param handler receives the connection
      * @return the function that takes the connection over

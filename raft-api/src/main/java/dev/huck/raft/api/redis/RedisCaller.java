@@ -48,7 +48,7 @@ public interface RedisCaller {
 
     /**
      * The database that the client has chosen with {@code SELECT}. A write command must carry the database number in
-     * its arguments; see {@link Applier#replace}.
+     * its arguments; see {@link dev.huck.raft.api.Applier#replace}.
      *
      * @return from 0 to one less than {@link RedisHooks#databases}
      */
@@ -56,7 +56,7 @@ public interface RedisCaller {
 
     /**
      * Runs {@code INFO} on the client's node, so that a state machine can put the text into a command for the log. May
-     * be called during a {@linkplain Applier#prepare preparation}. The client's permissions are not checked.
+     * be called during a {@linkplain dev.huck.raft.api.Applier#prepare preparation}. The client's permissions are not checked.
      *
      * @param sections the arguments of {@code INFO}
      * @return completed with the node's reply

@@ -41,7 +41,7 @@ public interface RedisHooks {
     /**
      * Lets the state machine intercept a built-in command, which the node or its transport would answer itself. A state
      * machine that queues commands for a transaction uses this to queue built-in commands too. Called only while an
-     * object is {@linkplain Caller#attach attached} to the connection, and not for commands with the flag
+     * object is {@linkplain RedisCaller#attach attached} to the connection, and not for commands with the flag
      * {@code never_queued}, such as {@code QUIT} and {@code RESET}.
      *
      * @param caller the client's connection
@@ -55,7 +55,7 @@ public interface RedisHooks {
     }
 
     /**
-     * How many databases a client can choose from with {@code SELECT}. {@link Caller#database} returns the client's
+     * How many databases a client can choose from with {@code SELECT}. {@link RedisCaller#database} returns the client's
      * choice. May be called on any thread.
      *
      * @return 1 by default

@@ -24,7 +24,7 @@ public interface RedisSession extends Session {
     }
 
     /**
-     * Like {@link #reply}, but first asks the other members' transports to {@linkplain Transport#answerPeer answer} a
+     * Like {@link #reply}, but first asks the other members' transports to {@linkplain dev.huck.raft.api.spi.Transport#answerPeer answer} a
      * command, such as {@code CLIENT LIST}. A member that does not answer within a short timeout is left out.
      *
      * @param command the command
@@ -191,7 +191,7 @@ public interface RedisSession extends Session {
     @FunctionalInterface
     interface Peers {
         /**
-         * Asks them to {@linkplain Transport#answerPeer answer} a command.
+         * Asks them to {@linkplain dev.huck.raft.api.spi.Transport#answerPeer answer} a command.
          *
          * @param command the command
          * @return the answers of the members that answer within a short timeout

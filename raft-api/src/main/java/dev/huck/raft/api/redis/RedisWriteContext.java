@@ -61,7 +61,7 @@ public interface RedisWriteContext extends WriteContext, RedisReadContext {
      * @param pubsub {@code PUBSUB} with the subcommand {@code CHANNELS}, {@code NUMSUB}, {@code NUMPAT},
      *     {@code SHARDCHANNELS} or {@code SHARDNUMSUB}, and a valid number of arguments
      * @param reply receives the reply
-     * @throws CommandException in an entry from before peer protocol 4
+     * @throws dev.huck.raft.api.CommandException in an entry from before peer protocol 4
      */
     void answerPubSub(Command pubsub, Reply reply);
 }

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
  *
  * <p>If no protocol recognises a client's first bytes, the client is treated as a RESP client. A new connection is
  * assigned once and never changes its protocol, except that a RESP command may
- * {@linkplain dev.huck.raft.api.Applier#takeOver take it over}.
+ * {@linkplain dev.huck.raft.api.redis.RedisApplier#takeOver take it over}.
  */
 public interface Protocol {
 

@@ -145,7 +145,7 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * Runs a command that another node's transport has passed to {@link Session#replyAfterAskingPeers}, for this node's
+     * Runs a command that another node's transport has passed to {@link dev.huck.raft.api.redis.RedisSession#replyAfterAskingPeers}, for this node's
      * clients. The other node has checked its client's permissions.
      *
      * <p><b>Threading.</b> May be called from any thread; never blocks. <b>On failure.</b> If this method throws, the
@@ -174,7 +174,7 @@ public interface Transport extends AutoCloseable {
 
     /**
      * Closes each client's connection once all its commands are answered, so that the clients search for the leader
-     * again. Connections that {@linkplain Session#listens receive pushed messages} stay open.
+     * again. Connections that {@linkplain dev.huck.raft.api.redis.RedisSession#listens receive pushed messages} stay open.
      */
     default void leaveClients() {}
 

@@ -176,13 +176,12 @@ final class RedisImportStepRunner {
     /**
      * A write context in which no key has expired. The key existed when the source server ran the command, however long
      * ago, and the source sends its own delete when a key expires.
-     *
-     * @param isHidden whether the write goes into hidden databases, of which no blocked client or subscriber may hear
      */
     static final class NonExpiringContext extends StandaloneWriteContext implements ReadOnlyMode.ImportContext {
         private final WriteContext write;
         private final boolean isHidden;
 
+        /** @param isHidden whether the write goes into hidden databases, of which no blocked client or subscriber may hear */
         NonExpiringContext(WriteContext write, boolean isHidden) {
             this.write = write;
             this.isHidden = isHidden;

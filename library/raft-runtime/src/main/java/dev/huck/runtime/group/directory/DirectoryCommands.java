@@ -160,7 +160,7 @@ public final class DirectoryCommands {
         return about("synced", shard, version);
     }
 
-    /** Records the ports at which a node speaks Redis Cluster. More than one needs {@link GroupDirectory#EXTENDED_PROTOCOL}. */
+    /** Records the ports at which a node speaks Redis Cluster. */
     public static Command clusterPorts(String node, ClusterPorts ports) {
         return of("port", List.of(node, ports.first()), ports.count() > 1 ? List.of(ports.count()) : List.of());
     }
