@@ -121,7 +121,7 @@ final class StateMachineComponents {
         keyTracker = new KeyTracker(state, this::push, shared.counters()::trackingLimit, () -> shared.counters()
                 .shareOf(trackingBytes));
         reads = new ReadExecutor(shared.host(), pending, state, proposer, times, tickScheduler, keyTracker);
-        cacheWatchdog = new StaleCacheWatchdog(keyTracker, state, reads.staleness(), proposer, env::nanoTime, inbox);
+        cacheWatchdog = new StaleCacheWatchdog(keyTracker, reads.staleness(), proposer, env::nanoTime, inbox);
         readBarrier = new ReadBarrier(env, thread, reads.staleness(), proposer, timeout);
         feedReader = new FeedReader(state, readBarrier, inbox);
         replyScheduler = new ReplyScheduler(

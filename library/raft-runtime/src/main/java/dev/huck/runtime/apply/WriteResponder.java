@@ -180,8 +180,9 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
         replies.guard().mustBeComplete(write.holdsBackLater());
         QueuedClientCommand waiting = write;
         context.onClaim(() -> {
-            waiting.setRecorded(new RecordedReply(Long.MAX_VALUE));
-            replies.guard().redirect(waiting.recorded());
+            RecordedReply recorded = new RecordedReply(Long.MAX_VALUE);
+            waiting.setRecorded(recorded);
+            replies.guard().redirect(recorded);
         });
         try {
             if (!commands.retryBlocked(command, context, mayBlock, replies.guard(), sinkFor(write, atHead))) {
@@ -271,7 +272,8 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
         if (sink == null || atHead) {
             return sink;
         }
-        operation.setRecorded(new RecordedReply(operation.replies().maxBufferedReplyBytes()));
-        return operation.recorded();
+        RecordedReply recorded = new RecordedReply(operation.replies().maxBufferedReplyBytes());
+        operation.setRecorded(recorded);
+        return recorded;
     }
 }

@@ -107,12 +107,8 @@ final class ReplicaSupervisor {
                 (current, nodes) ->
                         ShardPlanner.next(current, nodes, node.engine().maxReplicasPerNode()),
                 this::wake);
-        this.shardSetup = new ShardSetup(
-                node.options(),
-                node.home().context().group(),
-                directory,
-                new BackgroundStep(directory, this::wake),
-                node.failed());
+        this.shardSetup =
+                new ShardSetup(node.options(), directory, new BackgroundStep(directory, this::wake), node.failed());
         this.registration = new NodeRegistration(node.options(), directory, this::wake);
         this.homePriorities = newPriorityAgent(directory.cluster());
         this.firstRead = new BackgroundStep(directory, this::wake);

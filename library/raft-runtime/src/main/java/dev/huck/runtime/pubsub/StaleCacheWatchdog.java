@@ -1,7 +1,6 @@
 package dev.huck.runtime.pubsub;
 
 import dev.huck.runtime.env.BatchExecutor;
-import dev.huck.runtime.machine.ReplicatedState;
 import dev.huck.runtime.request.Proposer;
 import dev.huck.runtime.request.StalenessTracker;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +17,6 @@ public final class StaleCacheWatchdog {
     private static final long MAX_STALENESS_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final KeyTracker tracker;
-    private final ReplicatedState state;
     private final StalenessTracker staleness;
     private final Proposer proposer;
     private final LongSupplier clock;
@@ -28,13 +26,11 @@ public final class StaleCacheWatchdog {
 
     public StaleCacheWatchdog(
             KeyTracker tracker,
-            ReplicatedState state,
             StalenessTracker staleness,
             Proposer proposer,
             LongSupplier clock,
             BatchExecutor inbox) {
         this.tracker = tracker;
-        this.state = state;
         this.staleness = staleness;
         this.proposer = proposer;
         this.clock = clock;

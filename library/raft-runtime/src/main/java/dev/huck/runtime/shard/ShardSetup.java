@@ -3,7 +3,6 @@ package dev.huck.runtime.shard;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
-import dev.huck.runtime.connection.GroupContext;
 import dev.huck.runtime.group.directory.ClusterPorts;
 import dev.huck.runtime.group.directory.DirectoryCommands;
 import dev.huck.runtime.group.directory.GroupDirectory;
@@ -19,20 +18,13 @@ public final class ShardSetup {
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
     private final Options options;
-    private final GroupContext home;
     private final Consumer<Throwable> stopNode;
     private final DirectoryClient directory;
     private final BackgroundStep step;
     private boolean hasCompared;
 
-    public ShardSetup(
-            Options options,
-            GroupContext home,
-            DirectoryClient directory,
-            BackgroundStep step,
-            Consumer<Throwable> stopNode) {
+    public ShardSetup(Options options, DirectoryClient directory, BackgroundStep step, Consumer<Throwable> stopNode) {
         this.options = options;
-        this.home = home;
         this.stopNode = stopNode;
         this.directory = directory;
         this.step = step;

@@ -29,12 +29,12 @@ final class BackupUrls {
         if (url.matches() && !LocalPaths.hasData(location)) {
             String scheme = url.group(1).toLowerCase(Locale.ROOT);
             check(location);
-            provider(scheme)
-                    .map(provider -> open(provider, url.group(2)))
+            BackupStoreProvider provider = provider(scheme)
                     .orElseThrow(() -> new IllegalArgumentException("no backup store is installed for " + scheme
                             + ":// URLs: "
                             + (scheme.equals("s3") ? "add the module backup-s3" : "use s3://bucket/prefix")
                             + ", or mount the storage, and write a local path such as /mnt/huck"));
+            open(provider, url.group(2)); // This checks the name of the bucket.
         }
         return Path.of(location);
     }
