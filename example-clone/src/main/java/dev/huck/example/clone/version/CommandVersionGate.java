@@ -1,7 +1,5 @@
 package dev.huck.example.clone.version;
 
-import dev.huck.example.clone.store.CommandHeapGuard;
-import dev.huck.example.clone.store.MemoryGrants;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
@@ -37,7 +35,7 @@ public final class CommandVersionGate {
      */
     public static final int REDIS_7_4_VERSION = 4;
 
-    /** The command version that enables {@link MemoryGrants} and replication to followers, and sends a shard only the scripts that it lacks. */
+    /** The command version that enables {@code MemoryGrants} and replication to followers, and sends a shard only the scripts that it lacks. */
     public static final int NODE_LIMITS_VERSION = 5;
 
     /** The command version that enables the additions of Redis 8, short effects for followers, and a standby's second copy. */
@@ -111,7 +109,7 @@ public final class CommandVersionGate {
         return VERSION_5_COMMANDS.contains(name);
     }
 
-    /** Whether a script that has written may exceed the limit of {@link CommandHeapGuard}. */
+    /** Whether a script that has written may exceed the limit of {@code CommandHeapGuard}. */
     public static boolean letsScriptsFinish(WriteContext context) {
         return context.version() >= NODE_LIMITS_VERSION;
     }

@@ -11,9 +11,47 @@ import org.jspecify.annotations.Nullable;
  * A message of the consensus protocol. {@code from} and {@code to} are store ids, {@code term} is the sender's term.
  */
 public sealed interface RaftMessage extends PeerMessage {
+    /** A visitor with one method for each record type, so that the compiler detects a handler that misses a type. */
+    interface Handler {
+        void on(PreVote request);
+
+        void on(PreVoteReply reply);
+
+        void on(RequestVote request);
+
+        void on(VoteReply reply);
+
+        void on(Append append);
+
+        void on(AppendReply reply);
+
+        void on(ServeChunk request);
+
+        void on(ChunkUnavailable answer);
+
+        void on(InstallSnapshot piece);
+
+        void on(SnapshotReply reply);
+
+        void on(TimeoutNow order);
+
+        void on(RecoveryTarget answer);
+
+        void on(RecoveryQuery question);
+
+        void on(RecoveryQueryReply answer);
+
+        void on(FetchEntries request);
+
+        void on(FetchEntriesReply answer);
+
+        void on(ReadIndexRequest request);
+
+        void on(ReadIndexReply reply);
+    }
 
     /** Calls the handler's method for this record type. */
-    void handle(RaftMessageHandler handler);
+    void handle(Handler handler);
 
     @Override
     default void handle(PeerMessage.Handler handler) {
@@ -49,7 +87,7 @@ public sealed interface RaftMessage extends PeerMessage {
         }
 
         @Override
-        public void handle(RaftMessageHandler handler) {
+        public void handle(Handler handler) {
             handler.on(this);
         }
     }
@@ -69,7 +107,7 @@ public sealed interface RaftMessage extends PeerMessage {
         }
 
         @Override
-        public void handle(RaftMessageHandler handler) {
+        public void handle(Handler handler) {
             handler.on(this);
         }
     }
@@ -82,7 +120,7 @@ public sealed interface RaftMessage extends PeerMessage {
      */
     record RequestVote(long from, long to, long term, LogPosition last, boolean transfer) implements RaftMessage {
         @Override
-        public void handle(RaftMessageHandler handler) {
+        public void handle(Handler handler) {
             handler.on(this);
         }
     }
@@ -94,7 +132,7 @@ public sealed interface RaftMessage extends PeerMessage {
      */
     record VoteReply(long from, long to, long term, boolean granted) implements RaftMessage {
         @Override
-        public void handle(RaftMessageHandler handler) {
+        public void handle(Handler handler) {
             handler.on(this);
         }
     }
@@ -145,7 +183,7 @@ public sealed interface RaftMessage extends PeerMessage {
         }
 
         @Override
-        public void handle(RaftMessageHandler handler) {
+        public void handle(Handler handler) {
             handler.on(this);
         }
     }
@@ -214,7 +252,7 @@ public sealed interface RaftMessage extends PeerMessage {
         }
 
         @Override
-        public void handle(RaftMessageHandler handler) {
+        public void handle(Handler handler) {
             handler.on(this);
         }
     }
@@ -242,7 +280,7 @@ public sealed interface RaftMessage extends PeerMessage {
             long base)
             implements RaftMessage {
         @Override
-        public void handle(RaftMessageHandler handler) {
+        public void handle(Handler handler) {
             handler.on(this);
         }
     }
@@ -258,7 +296,7 @@ public sealed interface RaftMessage extends PeerMessage {
     record ChunkUnavailable(long from, long to, long term, long peer, long stream, boolean reading)
             implements RaftMessage {
         @Override
-        public void handle(RaftMessageHandler handler) {
+        public void handle(Handler handler) {
             handler.on(this);
         }
     }
@@ -304,7 +342,7 @@ public sealed interface RaftMessage extends PeerMessage {
         }
 
         @Override
-        public void handle(RaftMessageHandler handler) {
+        public void handle(Handler handler) {
             handler.on(this);
         }
     }
@@ -333,7 +371,7 @@ public sealed interface RaftMessage extends PeerMessage {
             long nonce)
             implements RaftMessage {
         @Override
-        public void handle(RaftMessageHandler handler) {
+        public void handle(Handler handler) {
             handler.on(this);
         }
     }
@@ -344,7 +382,7 @@ public sealed interface RaftMessage extends PeerMessage {
      */
     record TimeoutNow(long from, long to, long term) implements RaftMessage {
         @Override
-        public void handle(RaftMessageHandler handler) {
+        public void handle(Handler handler) {
             handler.on(this);
         }
     }
@@ -358,7 +396,7 @@ public sealed interface RaftMessage extends PeerMessage {
      */
     record RecoveryTarget(long from, long to, long term, long nonce, long index) implements RaftMessage {
         @Override
-        public void handle(RaftMessageHandler handler) {
+        public void handle(Handler handler) {
             handler.on(this);
         }
     }
@@ -376,7 +414,7 @@ public sealed interface RaftMessage extends PeerMessage {
         }
 
         @Override
-        public void handle(RaftMessageHandler handler) {
+        public void handle(Handler handler) {
             handler.on(this);
         }
     }
@@ -409,7 +447,7 @@ public sealed interface RaftMessage extends PeerMessage {
         }
 
         @Override
-        public void handle(RaftMessageHandler handler) {
+        public void handle(Handler handler) {
             handler.on(this);
         }
     }
@@ -427,7 +465,7 @@ public sealed interface RaftMessage extends PeerMessage {
         }
 
         @Override
-        public void handle(RaftMessageHandler handler) {
+        public void handle(Handler handler) {
             handler.on(this);
         }
     }
@@ -450,7 +488,7 @@ public sealed interface RaftMessage extends PeerMessage {
         }
 
         @Override
-        public void handle(RaftMessageHandler handler) {
+        public void handle(Handler handler) {
             handler.on(this);
         }
     }
@@ -463,7 +501,7 @@ public sealed interface RaftMessage extends PeerMessage {
      */
     record ReadIndexRequest(long from, long to, long term, long token) implements RaftMessage {
         @Override
-        public void handle(RaftMessageHandler handler) {
+        public void handle(Handler handler) {
             handler.on(this);
         }
     }
@@ -477,7 +515,7 @@ public sealed interface RaftMessage extends PeerMessage {
      */
     record ReadIndexReply(long from, long to, long term, long token, long index) implements RaftMessage {
         @Override
-        public void handle(RaftMessageHandler handler) {
+        public void handle(Handler handler) {
             handler.on(this);
         }
     }

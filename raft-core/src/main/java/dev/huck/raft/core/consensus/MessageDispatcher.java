@@ -21,13 +21,12 @@ import dev.huck.runtime.message.RaftMessage.ServeChunk;
 import dev.huck.runtime.message.RaftMessage.SnapshotReply;
 import dev.huck.runtime.message.RaftMessage.TimeoutNow;
 import dev.huck.runtime.message.RaftMessage.VoteReply;
-import dev.huck.runtime.message.RaftMessageHandler;
 
 /**
  * Dispatches messages from peers: first adopts a newer term (Raft §5.1), then passes each message to the component that
  * handles it.
  */
-final class MessageDispatcher implements RaftMessageHandler {
+final class MessageDispatcher implements RaftMessage.Handler {
     private final Raft raft;
 
     MessageDispatcher(Raft raft) {

@@ -5,7 +5,6 @@ import dev.huck.runtime.cluster.Member;
 import dev.huck.runtime.cluster.VersionLimit;
 import dev.huck.runtime.env.NodeEnvironment;
 import dev.huck.runtime.process.VersionHold;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which versions a node may announce: those that its hold, the other groups and its replay allow. */
@@ -13,14 +12,21 @@ final class AnnouncedVersions {
     private final NodeEnvironment environment;
     private final Member self;
     private final VersionHold hold;
-    private final BooleanSupplier hasReplayed;
+    private final SelfRegistration.Host host;
 
     /** @param self this node, with all versions that it supports */
-    AnnouncedVersions(NodeEnvironment environment, Member self, VersionHold hold, BooleanSupplier hasReplayed) {
+    AnnouncedVersions(NodeEnvironment environment, Member self, VersionHold hold, SelfRegistration.Host host) {
         this.environment = environment;
         this.self = self;
         this.hold = hold;
-        this.hasReplayed = hasReplayed;
+        this.host = host;
+    }
+
+    /** Returns this node as it may be announced now, and lets it raise the version in use as far. */
+    Member offer(Configuration configuration) {
+        Member announced = announced(configuration);
+        host.offer(announced.versions().machineMax());
+        return announced;
     }
 
     /** Returns this node as it may be announced now. */
@@ -32,7 +38,7 @@ final class AnnouncedVersions {
         Member.SupportedVersions before = recorded.versions();
         Member offered = within(
                 environment.versionLimit().atLeast(before.protocolMax(), configuration.machine()), configuration);
-        return hasReplayed.getAsBoolean() ? offered : offered.withMachineUpTo(before.machineMax());
+        return host.hasReplayed() ? offered : offered.withMachineUpTo(before.machineMax());
     }
 
     /** Returns this node with the versions that both a limit and its hold allow. */

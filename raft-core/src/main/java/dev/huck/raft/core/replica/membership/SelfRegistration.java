@@ -110,7 +110,7 @@ public final class SelfRegistration {
         this.peers = peers;
         this.self = self;
         this.host = host;
-        this.versions = new AnnouncedVersions(environment, self, hold, host::hasReplayed);
+        this.versions = new AnnouncedVersions(environment, self, hold, host);
     }
 
     /** Asks to join a cluster, or announces this node's address and versions, if either is needed. */
@@ -339,7 +339,7 @@ public final class SelfRegistration {
      * entry may be truncated.
      */
     private void announce() {
-        offer(host.status().configuration());
+        versions.offer(host.status().configuration());
         if (isMemberEntryOutdated()) {
             startAnnouncing();
         }
@@ -430,16 +430,9 @@ public final class SelfRegistration {
                 && (!seen.removed() || joinAddresses != null);
     }
 
-    /** Returns this node as it may be announced now, and lets it raise the version in use as far. */
-    private Member offer(Configuration configuration) {
-        Member announced = versions.announced(configuration);
-        host.offer(announced.versions().machineMax());
-        return announced;
-    }
-
     private void announceOnce() {
         RaftStatusView seen = host.status();
-        Member announced = offer(seen.configuration());
+        Member announced = versions.offer(seen.configuration());
         if (stopped || !(isMemberEntryOutdated() || needsLeader())) {
             announcing = false;
             return;

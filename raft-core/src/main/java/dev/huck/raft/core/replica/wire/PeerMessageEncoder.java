@@ -35,7 +35,6 @@ import dev.huck.runtime.message.RaftMessage.ServeChunk;
 import dev.huck.runtime.message.RaftMessage.SnapshotReply;
 import dev.huck.runtime.message.RaftMessage.TimeoutNow;
 import dev.huck.runtime.message.RaftMessage.VoteReply;
-import dev.huck.runtime.message.RaftMessageHandler;
 import dev.huck.runtime.message.TransportMessage;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes messages as {@link PeerMessageDecoder} reads them: a byte for the type, then the fields in the order of the record. */
 final class PeerMessageEncoder
-        implements PeerMessage.Handler, RaftMessageHandler, DigestMessage.Handler, ForwardingMessage.Handler {
+        implements PeerMessage.Handler, RaftMessage.Handler, DigestMessage.Handler, ForwardingMessage.Handler {
     private final PeerFrameWriter out;
 
     PeerMessageEncoder(PeerFrameWriter out) {
@@ -52,7 +51,7 @@ final class PeerMessageEncoder
 
     @Override
     public void on(RaftMessage message) {
-        message.handle((RaftMessageHandler) this);
+        message.handle((RaftMessage.Handler) this);
     }
 
     // ---- consensus

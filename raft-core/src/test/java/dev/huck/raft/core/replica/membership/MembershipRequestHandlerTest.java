@@ -167,7 +167,8 @@ class MembershipRequestHandlerTest {
 
     @Test
     void requestToJoinOffersNoNewerVersionThanTheOneInUseEvenIfItIsRepeated() {
-        Member newcomer = joining(9).at("host:9", new Member.SupportedVersions(1, 6, 1, 3));
+        Member newcomer = joining(9)
+                .at("host:9", new Member.SupportedVersions(6, Member.SupportedVersions.NEWEST_PROTOCOL, 1, 3));
         Configuration current = two;
         for (int request = 0; request < 2; request++) {
             handler.onJoinRequest(new JoinRequest(newcomer, false, false), 0, viewWithLeader(1, current));
