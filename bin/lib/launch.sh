@@ -184,7 +184,12 @@ wants_ratis() {
     previous=$argument
     [[ $argument != *=* ]] || previous=
   done
-  [[ $engine == ratis ]] || { [[ -z $engine && -f $config ]] && grep -qiE '^\W*engine\W+ratis\W*$' "$config"; }
+  if [[ -z $engine && -f $config ]]; then
+    # Without its zero bytes, UTF-16 reads as ASCII.
+    LC_ALL=C grep -aqiE '^[^#[:alnum:]]*engine\W+ratis\W*$' < <(LC_ALL=C tr -d '\000' <"$config")
+  else
+    [[ $engine == ratis ]]
+  fi
 }
 
 # Prints the folder with the jars of Ratis, after building them if needed. Only a checkout has them.

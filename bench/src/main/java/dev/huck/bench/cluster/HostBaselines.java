@@ -69,10 +69,6 @@ public final class HostBaselines {
         }
     }
 
-    private double p50(String name) {
-        return PerformanceMetrics.median(measured.getOrDefault(name, List.of()), OperationTimings::p50);
-    }
-
     /** Returns the median timings of each baseline, by name. */
     Map<String, OperationTimings> medians() {
         Map<String, OperationTimings> medians = new LinkedHashMap<>();

@@ -13,7 +13,7 @@ class ScenarioBenchCommandTest {
     void unknownScenarioNameIsRejectedWithTheListOfValidNames() {
         StringWriter said = new StringWriter();
         CommandLine line = new CommandLine(new ScenarioBenchCommand()).setErr(new PrintWriter(said));
-        assertEquals(2, line.execute("--only", "idle,nonsense"));
-        assertTrue(said.toString().contains("no scenario 'nonsense'; choose from latency, "), said::toString);
+        assertEquals(2, line.execute("--only", "keys,nonsense"));
+        assertTrue(said.toString().contains("no scenario 'nonsense'; choose from followed, "), said::toString);
     }
 }

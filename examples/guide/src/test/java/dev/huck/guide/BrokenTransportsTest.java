@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.redis.RedisSession;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.api.spi.Providers;
 import dev.huck.raft.api.spi.SecurityOption;
@@ -149,7 +150,7 @@ class BrokenTransportsTest {
         AtomicReference<byte[]> password = new AtomicReference<>(new byte[0]);
         Opener broken = options -> withSessions(REDCON.open(options), session -> {
             session.login(null, password.get());
-            return replace(Session.class, session, "login", (arguments, login) -> {
+            return replace(RedisSession.class, RedisSession.of(session), "login", (arguments, login) -> {
                 Object error = login.call();
                 if (error == null) {
                     password.set((byte[]) arguments[1]);
