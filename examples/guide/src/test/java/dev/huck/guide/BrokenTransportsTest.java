@@ -166,7 +166,8 @@ class BrokenTransportsTest {
     @Test
     void aTransportThatAnswersItsOwnCommandsWithoutALoginFails() {
         Opener broken = options -> withSessions(
-                REDCON.open(options), session -> replace(Session.class, session, "refusal", (command, ask) -> null));
+                REDCON.open(options),
+                session -> replace(RedisSession.class, RedisSession.of(session), "refusal", (command, ask) -> null));
         assertFails(
                 "asks Session.refusal",
                 neglecting(SecurityOption.PASSWORD, broken)::theTransportsOwnCommandsNeedALoginToo);
