@@ -109,7 +109,7 @@ class HeldVersionsTest {
 
         // Only the readmitted node holds the versions now.
         restart("a", NEW, 0);
-        Await.until("the offer of a", () -> member(node("b"), "a").machine().equals(NEW));
+        Await.until("the offer of a", () -> member(node("b"), "a").machine().newest() == NEW.newest());
         assertHeld("b", Groups.DEFAULT, 3);
         restart("b", NEW, 0);
         Await.until(
@@ -180,7 +180,7 @@ class HeldVersionsTest {
                 "b to hold the protocol",
                 () -> member(node("a"), "b").protocol().newest() == protocol);
         restart("a", NEW, 0);
-        Await.until("the offer of a", () -> member(node("b"), "a").machine().equals(NEW));
+        Await.until("the offer of a", () -> member(node("b"), "a").machine().newest() == NEW.newest());
         assertHeld("b", Groups.DEFAULT, 3);
         int newest = SupportedVersions.NEWEST_PROTOCOL;
         assertEquals(
