@@ -171,7 +171,10 @@ class MembershipRequestHandlerTest {
                 .at("host:9", new Member.SupportedVersions(6, Member.SupportedVersions.NEWEST_PROTOCOL, 1, 3));
         Configuration current = two;
         for (int request = 0; request < 2; request++) {
-            handler.onJoinRequest(new JoinRequest(newcomer, false, false), 0, viewWithLeader(1, current));
+            handler.onJoinRequest(
+                    new JoinRequest(newcomer, false, false, new LogPosition(current.index(), 4)),
+                    0,
+                    viewWithLeader(1, current));
             ConfigurationChange change = ((RaftEvent.ChangeMembers) proposed.get(request)).change();
             current = MembershipChangePlan.of(current, change).next();
             assertEquals(1, current.member(9).versions().machineMax());
