@@ -24,7 +24,7 @@ class CommandCompatibilityIT {
     Path folder;
 
     static Stream<String> servers() {
-        return RecordedReleaseFiles.all().stream()
+        return RecordedReleaseFiles.having("commands").stream()
                 .flatMap(release -> release.files("commands").stream())
                 .map(RecordedReleaseFiles::baseName)
                 .distinct();

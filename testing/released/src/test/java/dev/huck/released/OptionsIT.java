@@ -42,7 +42,7 @@ class OptionsIT {
 
     /** Returns the names of the help files: a program and its subcommand, joined by an underscore. */
     static Stream<String> programs() {
-        return RecordedReleaseFiles.all().stream()
+        return RecordedReleaseFiles.having("help").stream()
                 .flatMap(release -> release.files("help").stream())
                 .map(RecordedReleaseFiles::baseName)
                 .filter(name -> !WITH_PEERS.contains(name))
