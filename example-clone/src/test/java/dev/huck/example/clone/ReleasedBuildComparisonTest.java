@@ -73,7 +73,7 @@ class ReleasedBuildComparisonTest {
         for (LogEntry entry : log) {
             current.apply(entry.index(), entry.nanos(), entry.command());
         }
-        try (ReleasedCloneProcess released = new ReleasedCloneProcess(RELEASE, version)) {
+        try (ReleasedCloneProcess released = new ReleasedCloneProcess(RELEASE, CommandVersionGate.REDIS_8_VERSION)) {
             released.reset(version);
             released.apply(log);
             assertArrayEquals(restore(released.snapshot(), version).snapshot(), current.snapshot());

@@ -138,6 +138,7 @@ public abstract class StandaloneWriteContext implements RedisWriteContext {
 
     @Override
     public void answerPubSub(Command pubsub, Reply reply) {
-        throw new CommandException("ERR subscribers can't be counted here");
+        throw new CommandException(
+                "ERR subscribers can't be counted here until all members speak peer protocol 4: update them first");
     }
 }
