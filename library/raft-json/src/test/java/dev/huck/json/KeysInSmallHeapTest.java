@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ForwardingMachine;
-import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
@@ -15,8 +14,6 @@ import dev.huck.raft.api.Write;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -109,23 +106,8 @@ class KeysInSmallHeapTest {
             } while (!(result instanceof Result.Error));
             assertTrue(
                     ((Result.Error) result).message().startsWith(isOnDisk ? "KEYSFULL " : "OOM "), result.toString());
-            assertEquals(100_000, createWhenAdmitted(reports).length);
+            assertEquals(100_000, reports.create().length);
             client.send("raft", "snapshot", "now").toCompletableFuture().join().orThrow();
-        }
-    }
-
-    /** While a slow collection has not freed the garbage yet, the heap looks too full for any write. */
-    private static byte[] createWhenAdmitted(Reports reports) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (true) {
-            try {
-                return reports.create();
-            } catch (HuckException.Busy refused) {
-                if (System.nanoTime() - deadline > 0) {
-                    throw refused;
-                }
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
-            }
         }
     }
 }

@@ -4,7 +4,9 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Groups;
+import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MemoryAccount;
+import dev.huck.raft.api.SchemaAware;
 import dev.huck.runtime.disk.DiskBudget;
 import dev.huck.runtime.entry.PartTag;
 import dev.huck.runtime.entry.SessionTag;
@@ -14,6 +16,7 @@ import dev.huck.runtime.memory.HeapMonitor;
 import dev.huck.runtime.process.ProcessResources;
 import dev.huck.runtime.request.InternalClients;
 import dev.huck.runtime.user.Latin1Strings;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -199,9 +202,17 @@ public final class OutOfMemoryWriteGuard {
         return SessionTag.isTagged(write) ? SessionTag.carried(write) : PartTag.unwrap(write);
     }
 
-    /** Returns the declarations of a command and of the one that it carries, in the state machine's table. */
+    /** Returns the declarations of a command and of the one that it carries. A wrapper's own table may lack those of its service. */
     private List<CommandSpec> specsOf(Command command) {
-        CommandTable table = state.machine().commands();
+        Machine machine = state.machine();
+        List<CommandSpec> specs = new ArrayList<>(specsOf(command, machine.commands()));
+        if (machine.capability(SchemaAware.class).orElse(null) instanceof Machine service && !service.equals(machine)) {
+            specs.addAll(specsOf(command, service.commands()));
+        }
+        return specs;
+    }
+
+    private static List<CommandSpec> specsOf(Command command, CommandTable table) {
         CommandSpec spec = table.spec(command);
         boolean carries = spec != null && spec.flags().contains("carries_command") && command.count() > 1;
         return Stream.of(spec, carries ? table.spec(command.carried(1)) : null)
