@@ -113,7 +113,7 @@ public interface Caller {
      */
     void propose(Command write);
 
-    /** A caller of whom nothing is known, and who has all permissions. */
+    /** An unknown caller, who has all permissions. */
     class Unknown implements Caller {
         /** Creates a caller that is not {@link #NONE}. */
         public Unknown() {}

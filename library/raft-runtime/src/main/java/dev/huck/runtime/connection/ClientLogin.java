@@ -42,7 +42,7 @@ final class ClientLogin {
     }
 
     /**
-     * Whether the engine must answer an {@code AUTH} that is no command of the transport. A state machine's own {@code AUTH} stays
+     * Whether the engine must answer an {@code AUTH} that the transport does not handle. A state machine's own {@code AUTH} stays
      * in use for clients that need no login.
      */
     boolean takesAuth(BooleanSupplier machineKnowsAuth) {
