@@ -190,6 +190,14 @@ abstract class ServiceMachine
     }
 
     @Override
+    public final boolean needsMemory(Command write) {
+        CallEnvelope envelope = CallEnvelope.of(write);
+        CommandSpec spec = commands().spec(envelope.call());
+        return (envelope.key() != null && executor.usesKeys())
+                || (spec != null && spec.flags().contains("denyoom"));
+    }
+
+    @Override
     public final VersionRange versions() {
         return versions;
     }

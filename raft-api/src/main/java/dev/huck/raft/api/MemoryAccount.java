@@ -31,6 +31,17 @@ public interface MemoryAccount {
     }
 
     /**
+     * Whether a write is among the first that a nearly full heap refuses. A command of a table can have the flag {@code denyoom}
+     * instead. May be called on any thread.
+     *
+     * @param write a write, which may be invalid
+     * @return false by default
+     */
+    default boolean needsMemory(Command write) {
+        return false;
+    }
+
+    /**
      * Returns the write that shortens the replicated state of the kind {@link #HISTORY}, which only serves watchers. Called on the
      * state machine's thread.
      *

@@ -4,9 +4,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Groups;
-import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MemoryAccount;
-import dev.huck.raft.api.SchemaAware;
 import dev.huck.runtime.disk.DiskBudget;
 import dev.huck.runtime.entry.PartTag;
 import dev.huck.runtime.entry.SessionTag;
@@ -16,7 +14,6 @@ import dev.huck.runtime.memory.HeapMonitor;
 import dev.huck.runtime.process.ProcessResources;
 import dev.huck.runtime.request.InternalClients;
 import dev.huck.runtime.user.Latin1Strings;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -163,7 +160,7 @@ public final class OutOfMemoryWriteGuard {
         Set<String> admitted = full.admittedCommands();
         if (admitted.contains(command.name()) || specs.stream().anyMatch(spec -> admitted.contains(spec.name()))) {
             return null;
-        } else if (specs.stream().anyMatch(OutOfMemoryWriteGuard::needsMemory)) {
+        } else if (needsMemory(command, specs)) {
             return SessionTag.isTagged(write) ? OUT_OF_MEMORY_IN_SESSION : OUT_OF_MEMORY;
         } else if (!full.wasExhausted() || freesMemory(command, specs)) {
             return null;
@@ -189,10 +186,19 @@ public final class OutOfMemoryWriteGuard {
                         .isPresent();
     }
 
+    private boolean needsMemory(Command command, List<CommandSpec> specs) {
+        return specs.stream()
+                        .anyMatch(spec ->
+                                spec.flags().contains("denyoom") || spec.flags().contains("may_grow"))
+                || state.machine()
+                        .capability(MemoryAccount.class)
+                        .filter(each -> each.needsMemory(command))
+                        .isPresent();
+    }
+
     private @Nullable String ifGrowing(Command write, String error, String errorInSession) {
         Command command = unwrap(write);
-        if (command.name().equals(SessionTag.ENGINE)
-                || specsOf(command).stream().noneMatch(OutOfMemoryWriteGuard::needsMemory)) {
+        if (command.name().equals(SessionTag.ENGINE) || !needsMemory(command, specsOf(command))) {
             return null;
         }
         return SessionTag.isTagged(write) ? errorInSession : error;
@@ -202,25 +208,13 @@ public final class OutOfMemoryWriteGuard {
         return SessionTag.isTagged(write) ? SessionTag.carried(write) : PartTag.unwrap(write);
     }
 
-    /** Returns the declarations of a command and of the one that it carries. A wrapper's own table may lack those of its service. */
+    /** Returns the declarations of a command and of the one that it carries, in the state machine's table. */
     private List<CommandSpec> specsOf(Command command) {
-        Machine machine = state.machine();
-        List<CommandSpec> specs = new ArrayList<>(specsOf(command, machine.commands()));
-        if (machine.capability(SchemaAware.class).orElse(null) instanceof Machine service && !service.equals(machine)) {
-            specs.addAll(specsOf(command, service.commands()));
-        }
-        return specs;
-    }
-
-    private static List<CommandSpec> specsOf(Command command, CommandTable table) {
+        CommandTable table = state.machine().commands();
         CommandSpec spec = table.spec(command);
         boolean carries = spec != null && spec.flags().contains("carries_command") && command.count() > 1;
         return Stream.of(spec, carries ? table.spec(command.carried(1)) : null)
                 .filter(Objects::nonNull)
                 .toList();
-    }
-
-    private static boolean needsMemory(CommandSpec spec) {
-        return spec.flags().contains("denyoom") || spec.flags().contains("may_grow");
     }
 }
