@@ -4,6 +4,7 @@ import static dev.huck.example.clone.version.CommandVersionGate.REDIS_7_4_VERSIO
 import static dev.huck.example.clone.version.CommandVersionGate.REDIS_8_VERSION;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
 import java.util.Arrays;
 import java.util.Set;
 
@@ -86,8 +87,9 @@ final class SyntaxVersions {
     }
 
     private static int unknownOptionIndex(int version, Command command) {
-        if (version >= REDIS_8_VERSION) {
-            return -1;
+        int count = version < CommandVersionGate.HUCK_2_VERSION ? aggregateCountIndex(command) : -1;
+        if (count >= 0 || version >= REDIS_8_VERSION) {
+            return count;
         }
         return switch (command.name()) {
             case "set" -> version < REDIS_7_4_VERSION ? setOptionIndex(COMPARISONS, command) : -1;
@@ -96,6 +98,30 @@ final class SyntaxVersions {
             case "xread", "xreadgroup" -> claimIndex(command);
             default -> -1;
         };
+    }
+
+    /** Finds the word {@code COUNT} after {@code AGGREGATE}, behind the keys, which may have those names too. */
+    private static int aggregateCountIndex(Command command) {
+        int numkeys =
+                switch (command.name()) {
+                    case "zunion", "zinter" -> 0;
+                    case "zunionstore", "zinterstore" -> 1;
+                    default -> -1;
+                };
+        for (int at = numkeys + 3; numkeys >= 0 && at < command.count(); at++) {
+            if (command.is(at - 1, "aggregate") && command.is(at, "count") && isBehindKeys(command, numkeys, at - 1)) {
+                return at;
+            }
+        }
+        return -1;
+    }
+
+    private static boolean isBehindKeys(Command command, int numkeys, int at) {
+        try {
+            return command.integer(numkeys) < at - numkeys;
+        } catch (CommandException notAnInteger) {
+            return false;
+        }
     }
 
     private static int setOptionIndex(Set<String> options, Command set) {

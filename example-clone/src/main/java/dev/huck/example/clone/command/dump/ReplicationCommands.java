@@ -219,7 +219,7 @@ public final class ReplicationCommands {
         return lines;
     }
 
-    /** Returns the snapshot's last section; null if all of its state is at the default, so that earlier releases can read the snapshot. */
+    /** Returns the snapshot's last section; null if all of its state is at the default. */
     public @Nullable Snapshot capture() {
         CrossSlotCheck.State findings = database.crossSlotCheck().capture();
         Fence fence = readOnly.fence();

@@ -259,7 +259,7 @@ public final class StandbyCopy {
         scripts.exchangeLibraries();
     }
 
-    /** Returns a part of a snapshot; null if all state is at its default, so that earlier releases can read the snapshot. */
+    /** Returns a part of a snapshot; null if all state is at its default. */
     @Nullable
     Snapshot capture() {
         if (state == State.NONE && source.isEmpty() && warning.isEmpty()) {

@@ -76,7 +76,7 @@ public final class SortedSetAlgebraCommands {
 
     public void declare(CommandTable.Builder table) {
         table.group("sorted-set", "@sortedset");
-        String[] options = {"[WEIGHTS weight [weight ...]]", "[AGGREGATE SUM|MIN|MAX]"};
+        String[] options = {"[WEIGHTS weight [weight ...]]", "[AGGREGATE SUM|MIN|MAX|COUNT]"};
         declare(table, "zunion", this::union, "the members of several sorted sets", options);
         declare(table, "zinter", this::intersection, "the members that several sorted sets share", options);
         declare(table, "zdiff", this::difference, "the members of the first sorted set that are in no other");

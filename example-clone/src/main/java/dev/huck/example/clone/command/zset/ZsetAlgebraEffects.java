@@ -28,7 +28,7 @@ final class ZsetAlgebraEffects {
                         sizes.get(order.get(at)) > 0 && sizes.get(order.get(at)).equals(sizes.get(order.get(at - 1))));
         boolean hasHexadecimalWeight = IntStream.range(FIRST_INPUT + sizes.size(), store.count())
                 .anyMatch(at -> LongDouble.isHexadecimal(store.buffer(at)));
-        if (options.hasUndefinedProduct() || hasHexadecimalWeight) {
+        if (options.hasUndefinedProduct() || hasHexadecimalWeight || options.counts()) {
             effects.sendResult();
         } else if (hasLateTie && options.hasRoundedSums()) {
             describeInPairs(effects, store, options, order);

@@ -16,6 +16,7 @@ final class ZsetAlgebraOptions {
     private int weightsIndex;
 
     private boolean sums = true;
+    private boolean counts;
     private boolean hasInexactProduct;
     private boolean hasUndefinedProduct;
 
@@ -66,7 +67,8 @@ final class ZsetAlgebraOptions {
         }
         if (hasWeights && rest >= 2 && command.is(at, "aggregate")) {
             aggregate = aggregate(command, at + 1);
-            sums = command.is(at + 1, "sum");
+            counts = command.is(at + 1, "count");
+            sums = counts || command.is(at + 1, "sum");
             return 2;
         }
         if (!command.name().endsWith("store") && command.is(at, "withscores")) {
@@ -77,7 +79,7 @@ final class ZsetAlgebraOptions {
     }
 
     private static DoubleBinaryOperator aggregate(Command command, int at) {
-        if (command.is(at, "sum")) {
+        if (command.is(at, "sum") || command.is(at, "count")) {
             return ZsetAlgebraOptions::sum;
         }
         if (command.is(at, "min")) {
@@ -109,10 +111,15 @@ final class ZsetAlgebraOptions {
 
     /** Multiplies a score by its weight, and notes whether the order of the inputs may matter. */
     double product(double weight, double score) {
-        double product = weight * score;
+        double product = counts ? weight : weight * score;
         hasUndefinedProduct |= Double.isNaN(product);
         hasInexactProduct |= product != Math.rint(product) || Math.abs(product) * weights.length >= 0x1p53;
         return product;
+    }
+
+    /** Whether each score counts as 1. */
+    boolean counts() {
+        return counts;
     }
 
     /** Whether infinity was multiplied by zero, which an intersection treats differently in its first input. */
