@@ -10,6 +10,8 @@ import dev.huck.raft.api.spi.BackupStore;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -20,11 +22,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the store against a server that gives prepared replies. */
 class S3StoreTest {
     private final Queue<String> replies = new ConcurrentLinkedQueue<>();
     private final List<String> requests = new CopyOnWriteArrayList<>();
+    private final List<String> authorizations = new CopyOnWriteArrayList<>();
     private final S3Store store = new S3Store("bucket");
     private HttpServer server;
     private Map<String, String> properties;
@@ -36,6 +40,7 @@ class S3StoreTest {
             try (exchange) {
                 requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI() + " "
                         + exchange.getRequestBody().readAllBytes().length);
+                authorizations.add(String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")));
                 String reply = Objects.requireNonNullElse(replies.poll(), "403");
                 byte[] body = reply.substring(3).getBytes(StandardCharsets.UTF_8);
                 exchange.sendResponseHeaders(
@@ -95,6 +100,25 @@ class S3StoreTest {
                 "200<ListBucketResult><IsTruncated>true</IsTruncated><NextContinuationToken>2</NextContinuationToken></ListBucketResult>");
         replies.add("200<ListBucketResult><CommonPrefixes><Prefix>a/b/</Prefix></CommonPrefixes></ListBucketResult>");
         assertEquals(List.of(BackupStore.Item.folder("b")), store.list("a"));
+    }
+
+    /** The manual gives this way for a profile with single sign-on. */
+    @Test
+    void profileCanNameAProgramThatPrintsTheCredentials(@TempDir Path folder) throws IOException {
+        Path printed = Files.writeString(
+                folder.resolve("credentials.json"),
+                "{\"Version\": 1, \"AccessKeyId\": \"printed\", \"SecretAccessKey\": \"secret\"}");
+        Path config = Files.writeString(folder.resolve("config"), "[default]\ncredential_process = cat " + printed);
+        System.clearProperty("aws.accessKeyId");
+        System.clearProperty("aws.secretAccessKey");
+        System.setProperty("aws.configFile", config.toString());
+        try {
+            replies.add("200");
+            assertTrue(store.write("a", 1, (at, count) -> new byte[count]));
+        } finally {
+            System.clearProperty("aws.configFile");
+        }
+        assertTrue(authorizations.get(0).contains("Credential=printed/"), authorizations.toString());
     }
 
     @Test
