@@ -253,7 +253,7 @@ public final class CloneMachine
             @Override
             public void writeTo(DataOutput out) throws IOException {
                 KeyspaceSnapshotFormat.write(image, out);
-                // Empty sections at the end are omitted, so that earlier releases can read the snapshot.
+                // The format omits empty sections at the end.
                 boolean hasCursors = !cursors.isEmpty() || followed != null;
                 boolean hasPopsOrCursors = !unconfirmed.isEmpty() || hasCursors;
                 known.write(out, progress.isActive() || hasPopsOrCursors);

@@ -135,7 +135,7 @@ public record ReplicatedSettings(
                 Long.toString(scriptMaxMemory));
     }
 
-    /** Returns the settings for a snapshot, without new settings at their defaults, which older releases refuse. */
+    /** Returns the settings for a snapshot, which omits the newer settings at their defaults. */
     Map<String, String> stored() {
         Map<String, String> stored = new TreeMap<>(all());
         Redis74Syntax.SETTINGS.forEach(name -> stored.remove(name, DEFAULT.all().get(name)));

@@ -32,7 +32,6 @@ final class LinkMonitor {
         long answeredAt;
         int missedPolls;
         long firstMissedAt;
-        boolean understandsProbes;
         boolean awaitsLarge;
         long largeSentAt;
         int largeRetries;
@@ -60,10 +59,7 @@ final class LinkMonitor {
         Link link = linkTo(reply.storeId());
         link.answeredAt = clock.getAsLong();
         link.missedPolls = 0;
-        if (reply.poll() >= 0) {
-            link.understandsProbes = reply.report().details() != null;
-        }
-        if (reply.poll() == HealthFrame.LARGE_PROBE || !link.understandsProbes) {
+        if (reply.poll() == HealthFrame.LARGE_PROBE) {
             link.awaitsLarge = false;
             link.largeRetries = 0;
         }
@@ -80,8 +76,7 @@ final class LinkMonitor {
                 link.firstMissedAt = now;
             }
             // A lost probe says something about its size only if the member has answered something else meanwhile.
-            if (link.understandsProbes
-                    && link.answeredAt - link.largeSentAt > 0
+            if (link.answeredAt - link.largeSentAt > 0
                     && now - link.largeSentAt >= (link.awaitsLarge ? LARGE_RETRY_NANOS : LARGE_INTERVAL_NANOS)) {
                 link.largeRetries += link.awaitsLarge ? 1 : 0;
                 link.awaitsLarge = true;

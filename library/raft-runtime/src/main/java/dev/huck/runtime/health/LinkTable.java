@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 record LinkTable(Map<String, NodeReport> replies, boolean isFresh) {
 
-    /** Returns null if either node has not replied, or if the first does not tell, as a node of an earlier release. */
+    /** Returns null if either node has not replied, or if the first does not know the other. */
     private @Nullable LinkState state(String from, String to) {
         NodeReport report = replies.get(from);
         return report == null || !replies.containsKey(to)
