@@ -77,6 +77,7 @@ class DataOutgrowsHeapIT {
                     repeatUntilRefused(wire, push);
                     repeatUntilRefused(wire, new Object[] {"MULTI"}, push, new Object[] {"EXEC"});
                 }
+                wire.call("SELECT", 0);
                 assertEquals(1L, wire.call("EXISTS", "queue"));
             }
             assertEquals(1L, cluster.ask("DEL", "queue"));
