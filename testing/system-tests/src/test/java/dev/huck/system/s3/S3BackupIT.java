@@ -158,7 +158,7 @@ class S3BackupIT {
     }
 
     @Test
-    void idleNodeBesideABusyOneIsRestoredWithAWarning() throws Exception {
+    void idleNodeBesideABusyOneIsRestoredOnceThatIsAccepted() throws Exception {
         try (ClusterProcesses cluster =
                 Layout.SHARDS.cluster(Engine.HUCK, folder.resolve("old"), "--backup-dir", backups.toString())) {
             Layout.SHARDS.awaitGroups(cluster.growOneByOne(3));
@@ -183,6 +183,16 @@ class S3BackupIT {
                 TimeUnit.SECONDS.sleep(5);
             } while (completeUntil().isAfter(asked.minusSeconds(50)));
         }
+        try (NodeProcess node = node("refused", "--restore", backups)) {
+            assertThrows(AssertionError.class, node::start);
+            assertTrue(node.stderr().contains("shards.partial to accept that"), node.stderr());
+        }
+        BackupPath.of(backups).list().stream()
+                .filter(child -> child.name().matches("[0-9a-f]{16}"))
+                .findFirst()
+                .orElseThrow()
+                .resolve("shards.partial")
+                .write(new byte[0]);
         try (NodeProcess node = node("new", "--restore", backups)) {
             assertEquals(List.of("busy", "idle"), node.start().askWithRetry("MGET", "b", "c"));
             assertTrue(node.stderr().contains("the group 'shard-1' was idle"), node.stderr());
