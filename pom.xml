@@ -21,6 +21,7 @@
     <module>library/huck-bom</module>
     <module>raft-api</module>
     <module>library/huck-common</module>
+    <module>library/huck-btree</module>
     <module>library/raft-runtime</module>
     <module>raft-core</module>
     <module>plugins/log-segment</module>

@@ -38,6 +38,10 @@
     </dependency>
     <dependency>
       <groupId>dev.huck</groupId>
+      <artifactId>huck-btree</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
       <artifactId>huck-server</artifactId>
     </dependency>
     <dependency>

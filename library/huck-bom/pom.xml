@@ -38,6 +38,11 @@
       </dependency>
       <dependency>
         <groupId>dev.huck</groupId>
+        <artifactId>huck-btree</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.huck</groupId>
         <artifactId>raft-runtime</artifactId>
         <version>${project.version}</version>
       </dependency>

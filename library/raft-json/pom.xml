@@ -32,6 +32,10 @@
       <artifactId>huck-common</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>huck-btree</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>

@@ -37,6 +37,10 @@
       <artifactId>huck-common</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>huck-btree</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

@@ -1,6 +1,7 @@
 /** Huck's example application: a small Redis clone that survives the loss of a minority of its nodes. */
 @org.jspecify.annotations.NullMarked
 module dev.huck.example.clone {
+    requires dev.huck.btree;
     requires dev.huck.common;
     requires com.dynatrace.hash4j;
     requires com.moilioncircle.redis.replicator;

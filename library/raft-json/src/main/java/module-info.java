@@ -2,6 +2,7 @@
 @org.jspecify.annotations.NullMarked
 module dev.huck.json {
     requires transitive dev.huck.raft.api;
+    requires dev.huck.btree;
     requires dev.huck.common;
     requires com.fasterxml.jackson.annotation;
     requires com.fasterxml.jackson.core;

@@ -5,6 +5,7 @@
 @SuppressWarnings("module") // the modules named in the exports are compiled after this module
 @org.jspecify.annotations.NullMarked
 module dev.huck.raft.runtime {
+    requires dev.huck.btree;
     requires dev.huck.common;
     requires dev.huck.raft.api;
     requires java.management;

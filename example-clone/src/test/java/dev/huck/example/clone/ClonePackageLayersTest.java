@@ -20,7 +20,6 @@ class ClonePackageLayersTest {
 
     /** The packages from the lowest layer to the highest. The last entry is the root package. */
     private static final List<String> LAYERS = List.of(
-            ".btree",
             ".version",
             ".store",
             ".rdb",

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.example.clone.btree.CopyOnWriteBTree;
+import dev.huck.btree.CopyOnWriteBTree;
 import dev.huck.raft.api.Command;
 import java.util.ArrayList;
 import java.util.Arrays;

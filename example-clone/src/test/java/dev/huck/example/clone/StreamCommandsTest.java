@@ -3,7 +3,7 @@ package dev.huck.example.clone;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.example.clone.btree.BTreePrefixView;
+import dev.huck.btree.BTreePrefixView;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.huck.example.clone.rdb;
 
-import dev.huck.example.clone.btree.CopyOnWriteBTree;
+import dev.huck.btree.CopyOnWriteBTree;
 import dev.huck.example.clone.rdb.RdbStream.RdbIdempotentId;
 import dev.huck.example.clone.rdb.RdbStream.RdbIdmp;
 import dev.huck.example.clone.rdb.RdbStream.RdbPendingEntry;

@@ -1,10 +1,10 @@
 package dev.huck.example.clone.store;
 
-import dev.huck.example.clone.btree.BTreeBulkLoader;
-import dev.huck.example.clone.btree.BTreePrefixView;
-import dev.huck.example.clone.btree.CopyOnWriteBTree;
-import dev.huck.example.clone.btree.ReadableBTree;
-import dev.huck.example.clone.btree.UndoLog;
+import dev.huck.btree.BTreeBulkLoader;
+import dev.huck.btree.BTreePrefixView;
+import dev.huck.btree.CopyOnWriteBTree;
+import dev.huck.btree.ReadableBTree;
+import dev.huck.btree.UndoLog;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 

@@ -1,7 +1,7 @@
 package dev.huck.example.clone.store;
 
-import dev.huck.example.clone.btree.BTreePrefixView;
-import dev.huck.example.clone.btree.CopyOnWriteBTree;
+import dev.huck.btree.BTreePrefixView;
+import dev.huck.btree.CopyOnWriteBTree;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package dev.huck.example.clone.store;
 
-import dev.huck.example.clone.btree.CopyOnWriteBTree;
-import dev.huck.example.clone.btree.UndoLog;
+import dev.huck.btree.CopyOnWriteBTree;
+import dev.huck.btree.UndoLog;
 import java.util.Arrays;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package dev.huck.example.clone.store;
 
-import dev.huck.example.clone.btree.ReadableBTree;
+import dev.huck.btree.ReadableBTree;
 import dev.huck.raft.api.Command;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

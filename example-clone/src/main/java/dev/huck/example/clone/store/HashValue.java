@@ -1,8 +1,8 @@
 package dev.huck.example.clone.store;
 
-import dev.huck.example.clone.btree.BTreePrefixView;
-import dev.huck.example.clone.btree.CopyOnWriteBTree;
-import dev.huck.example.clone.btree.ReadableBTree;
+import dev.huck.btree.BTreePrefixView;
+import dev.huck.btree.CopyOnWriteBTree;
+import dev.huck.btree.ReadableBTree;
 import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.WriteContext;

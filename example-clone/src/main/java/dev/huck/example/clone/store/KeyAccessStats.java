@@ -1,8 +1,8 @@
 package dev.huck.example.clone.store;
 
-import dev.huck.example.clone.btree.BTreeBulkLoader;
-import dev.huck.example.clone.btree.CopyOnWriteBTree;
-import dev.huck.example.clone.btree.UndoLog;
+import dev.huck.btree.BTreeBulkLoader;
+import dev.huck.btree.CopyOnWriteBTree;
+import dev.huck.btree.UndoLog;
 import java.nio.ByteBuffer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;

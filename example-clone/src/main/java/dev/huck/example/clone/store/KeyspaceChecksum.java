@@ -2,7 +2,7 @@ package dev.huck.example.clone.store;
 
 import com.dynatrace.hash4j.hashing.Hasher64;
 import com.dynatrace.hash4j.hashing.Hashing;
-import dev.huck.example.clone.btree.CopyOnWriteBTree;
+import dev.huck.btree.CopyOnWriteBTree;
 import dev.huck.example.clone.store.StoredValue.DataType;
 import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.StateChecksum;

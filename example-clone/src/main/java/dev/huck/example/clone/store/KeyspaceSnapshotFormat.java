@@ -1,7 +1,7 @@
 package dev.huck.example.clone.store;
 
-import dev.huck.example.clone.btree.BTreeBulkLoader;
-import dev.huck.example.clone.btree.CopyOnWriteBTree;
+import dev.huck.btree.BTreeBulkLoader;
+import dev.huck.btree.CopyOnWriteBTree;
 import dev.huck.raft.api.CommandException;
 import java.io.DataInput;
 import java.io.DataOutput;

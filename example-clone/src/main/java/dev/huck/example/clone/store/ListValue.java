@@ -1,6 +1,6 @@
 package dev.huck.example.clone.store;
 
-import dev.huck.example.clone.btree.BTreePrefixView;
+import dev.huck.btree.BTreePrefixView;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package dev.huck.example.clone.store;
 
-import dev.huck.example.clone.btree.CopyOnWriteBTree;
+import dev.huck.btree.CopyOnWriteBTree;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package dev.huck.example.clone.store;
 
-import dev.huck.example.clone.btree.UndoLog;
+import dev.huck.btree.UndoLog;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Reply;

@@ -3,7 +3,7 @@ package dev.huck.example.clone.store;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.example.clone.btree.CopyOnWriteBTree;
+import dev.huck.btree.CopyOnWriteBTree;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("ci")
 class MinimalDependenciesIT {
     private static final Pattern NEEDED =
-            Pattern.compile("(example-clone|huck-server|raft-api|huck-common|raft-runtime|raft-core"
+            Pattern.compile("(example-clone|huck-server|raft-api|huck-common|huck-btree|raft-runtime|raft-core"
                     + "|log-segment|transport-redcon|slf4j-api|logback-[a-z]+|picocli|hash4j"
                     + "|netty-(buffer|codec-base|common|handler|resolver|transport[a-z-]*))-\\d.*\\.jar");
 

@@ -3,7 +3,7 @@ package dev.huck.example.clone.command.dump;
 import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
-import dev.huck.example.clone.btree.ReadableBTree;
+import dev.huck.btree.ReadableBTree;
 import dev.huck.example.clone.rdb.DumpPayload;
 import dev.huck.example.clone.rdb.RdbException;
 import dev.huck.example.clone.rdb.RdbFormat;

@@ -1,7 +1,7 @@
 package dev.huck.example.clone.command.dump;
 
-import dev.huck.example.clone.btree.CopyOnWriteBTree;
-import dev.huck.example.clone.btree.ReadableBTree;
+import dev.huck.btree.CopyOnWriteBTree;
+import dev.huck.btree.ReadableBTree;
 import dev.huck.example.clone.command.stream.RdbStreamConverter;
 import dev.huck.example.clone.command.zset.ScoreCodec;
 import dev.huck.example.clone.rdb.RdbFile;

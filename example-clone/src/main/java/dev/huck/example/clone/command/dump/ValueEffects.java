@@ -1,6 +1,6 @@
 package dev.huck.example.clone.command.dump;
 
-import dev.huck.example.clone.btree.ReadableBTree;
+import dev.huck.btree.ReadableBTree;
 import dev.huck.example.clone.rdb.DumpPayload;
 import dev.huck.example.clone.rdb.RdbFormat;
 import dev.huck.example.clone.rdb.RdbOutput;

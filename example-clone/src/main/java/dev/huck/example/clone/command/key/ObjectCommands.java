@@ -2,7 +2,7 @@ package dev.huck.example.clone.command.key;
 
 import static dev.huck.raft.api.Arity.arity;
 
-import dev.huck.example.clone.btree.CopyOnWriteBTree;
+import dev.huck.btree.CopyOnWriteBTree;
 import dev.huck.example.clone.store.CollectionFieldMap;
 import dev.huck.example.clone.store.Database;
 import dev.huck.example.clone.store.ExpiryIndex;

@@ -1,6 +1,6 @@
 package dev.huck.example.clone.command.stream;
 
-import dev.huck.example.clone.btree.BTreePrefixView;
+import dev.huck.btree.BTreePrefixView;
 import dev.huck.example.clone.store.CommandHeapGuard;
 import dev.huck.example.clone.version.CommandVersionGate;
 import dev.huck.raft.api.WriteContext;

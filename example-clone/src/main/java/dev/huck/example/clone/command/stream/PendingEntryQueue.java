@@ -1,6 +1,6 @@
 package dev.huck.example.clone.command.stream;
 
-import dev.huck.example.clone.btree.BTreePrefixView;
+import dev.huck.btree.BTreePrefixView;
 import dev.huck.example.clone.command.stream.ConsumerGroup.PendingEntry;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

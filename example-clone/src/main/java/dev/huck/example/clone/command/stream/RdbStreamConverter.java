@@ -1,6 +1,6 @@
 package dev.huck.example.clone.command.stream;
 
-import dev.huck.example.clone.btree.ReadableBTree;
+import dev.huck.btree.ReadableBTree;
 import dev.huck.example.clone.command.stream.ConsumerGroup.GroupConsumer;
 import dev.huck.example.clone.command.stream.ConsumerGroup.PendingEntry;
 import dev.huck.example.clone.rdb.RdbSequence;

@@ -1,7 +1,7 @@
 package dev.huck.example.clone.command.stream;
 
-import dev.huck.example.clone.btree.BTreePrefixView;
-import dev.huck.example.clone.btree.ReadableBTree;
+import dev.huck.btree.BTreePrefixView;
+import dev.huck.btree.ReadableBTree;
 import dev.huck.example.clone.store.CollectionElementStore;
 import dev.huck.example.clone.store.CommandHeapGuard;
 import dev.huck.example.clone.store.ExpiryIndex;

@@ -1,6 +1,6 @@
 package dev.huck.example.clone.command.zset;
 
-import dev.huck.example.clone.btree.BTreePrefixView;
+import dev.huck.btree.BTreePrefixView;
 import dev.huck.example.clone.store.CollectionElementStore;
 import dev.huck.example.clone.store.CollectionFieldMap;
 import dev.huck.example.clone.store.IndexRange;

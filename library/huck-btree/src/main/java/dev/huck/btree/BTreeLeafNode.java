@@ -1,6 +1,6 @@
-package dev.huck.example.clone.btree;
+package dev.huck.btree;
 
-import dev.huck.example.clone.btree.CopyOnWriteBTree.OverwriteListener;
+import dev.huck.btree.CopyOnWriteBTree.OverwriteListener;
 
 /** A leaf of the B+ tree, which holds keys and their values. */
 final class BTreeLeafNode extends BTreeNode {

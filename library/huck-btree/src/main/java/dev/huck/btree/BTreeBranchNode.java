@@ -1,4 +1,4 @@
-package dev.huck.example.clone.btree;
+package dev.huck.btree;
 
 import java.util.Arrays;
 

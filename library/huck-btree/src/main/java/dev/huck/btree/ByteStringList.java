@@ -1,4 +1,4 @@
-package dev.huck.example.clone.btree;
+package dev.huck.btree;
 
 /**
  * A list of byte strings that holds the keys or values of a tree node. A method that returns a list may invalidate this

@@ -17,4 +17,4 @@
  * mixed sizes that random inserts leave, because the log's replay would split all full leaves. One thread loads a
  * snapshot, because a restart spends most of its time on that replay and on garbage collection.
  */
-package dev.huck.example.clone.btree;
+package dev.huck.btree;

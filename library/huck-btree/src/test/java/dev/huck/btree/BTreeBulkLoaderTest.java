@@ -1,4 +1,4 @@
-package dev.huck.example.clone.btree;
+package dev.huck.btree;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;

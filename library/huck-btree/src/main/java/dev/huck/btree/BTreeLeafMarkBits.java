@@ -1,4 +1,4 @@
-package dev.huck.example.clone.btree;
+package dev.huck.btree;
 
 /** Operations on the bit set that holds one mark bit for each entry of a leaf. */
 final class BTreeLeafMarkBits {

@@ -1,4 +1,4 @@
-package dev.huck.example.clone.btree;
+package dev.huck.btree;
 
 /**
  * Counts the memory that long values waste. G1 gives an array of more than half a region whole regions of its own, so such a value may

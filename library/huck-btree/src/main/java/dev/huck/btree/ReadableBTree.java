@@ -1,4 +1,4 @@
-package dev.huck.example.clone.btree;
+package dev.huck.btree;
 
 /** The read operations that a live {@link CopyOnWriteBTree} and its captured views have in common. */
 public interface ReadableBTree {
