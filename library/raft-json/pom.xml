@@ -14,7 +14,7 @@
   <artifactId>raft-json</artifactId>
 
   <name>Huck JSON</name>
-  <description>State machines in a few lines, for small data: snapshots are written as JSON.</description>
+  <description>Typed services with their tables, and state machines in a few lines whose snapshots are JSON.</description>
 
   <properties>
     <!-- The lint "exports" is off: it demands "requires static transitive org.jspecify", which would force every user
@@ -86,6 +86,12 @@
         <dependency>
           <groupId>dev.huck</groupId>
           <artifactId>log-segment</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>com.google.guava</groupId>
+          <artifactId>guava-testlib</artifactId>
+          <version>${guava-testlib.version}</version>
           <scope>test</scope>
         </dependency>
         <dependency>

@@ -1,11 +1,10 @@
 package com.example.inventory;
 
 import dev.huck.json.CallContext;
-import java.util.Map;
-import java.util.TreeMap;
+import dev.huck.json.Table;
 
 public final class InventoryState implements Inventory {
-    private final Map<String, Long> items = new TreeMap<>();
+    private final Table<String, Long> items = Table.create();
 
     @Override
     public long add(String item, int pieces) throws Refused {

@@ -14,17 +14,7 @@ public final class BTreePrefixView {
     }
 
     public byte @Nullable [] get(byte[] key) {
-        if (tree instanceof CopyOnWriteBTree live) {
-            return live.get(at(prefix, key));
-        }
-        byte[][] found = new byte[1][];
-        visit(key, (next, marked, bytes, offset, length) -> {
-            if (Arrays.equals(next, key)) {
-                found[0] = Arrays.copyOfRange(bytes, offset, offset + length);
-            }
-            return false;
-        });
-        return found[0];
+        return tree.get(at(prefix, key));
     }
 
     private CopyOnWriteBTree live() {

@@ -50,6 +50,8 @@ public final class CopyOnWriteBTree implements ReadableBTree {
     /** The total length of all keys and values. */
     private long bytes;
 
+    private long changeCount;
+
     private HumongousWaste waste = new HumongousWaste();
 
     private final CopyOnWriteTracker captures = new CopyOnWriteTracker();
@@ -98,7 +100,7 @@ public final class CopyOnWriteBTree implements ReadableBTree {
             this.capture = capture;
         }
 
-        /** Returns the number of entries in this view. */
+        @Override
         public long size() {
             return size;
         }
@@ -115,12 +117,27 @@ public final class CopyOnWriteBTree implements ReadableBTree {
 
         @Override
         public void visit(byte[] from, EntryVisitor visitor) {
-            CopyOnWriteBTree.visit(root(), from, visitor);
+            BTreeSearch.visit(root(), from, visitor);
         }
 
         @Override
         public long rank(byte[] key) {
-            return CopyOnWriteBTree.rank(root(), key);
+            return BTreeSearch.rank(root(), key);
+        }
+
+        @Override
+        public byte @Nullable [] get(byte[] key) {
+            return BTreeSearch.get(root(), key);
+        }
+
+        @Override
+        public void visitDescending(byte @Nullable [] before, EntryVisitor visitor) {
+            BTreeSearch.visitDescending(root(), before, visitor);
+        }
+
+        @Override
+        public long changeCount() {
+            return 0;
         }
     }
 
@@ -170,7 +187,7 @@ public final class CopyOnWriteBTree implements ReadableBTree {
         this.overwritten = overwritten;
     }
 
-    /** Returns the number of entries in the tree. */
+    @Override
     public long size() {
         flushWrites();
         return size;
@@ -205,10 +222,22 @@ public final class CopyOnWriteBTree implements ReadableBTree {
     @Override
     public void visit(byte[] from, EntryVisitor visitor) {
         flushWrites();
-        visit(root, from, visitor);
+        BTreeSearch.visit(root, from, visitor);
     }
 
-    /** Returns the value of a key, or null if the key does not exist. The caller must not modify the array. */
+    @Override
+    public void visitDescending(byte @Nullable [] before, EntryVisitor visitor) {
+        flushWrites();
+        BTreeSearch.visitDescending(root, before, visitor);
+    }
+
+    @Override
+    public long changeCount() {
+        flushWrites();
+        return changeCount;
+    }
+
+    @Override
     public byte @Nullable [] get(byte[] key) {
         flushWrites();
         Prefetched found = prefetched;
@@ -273,18 +302,7 @@ public final class CopyOnWriteBTree implements ReadableBTree {
     @Override
     public long rank(byte[] key) {
         flushWrites();
-        return rank(root, key);
-    }
-
-    private static long rank(BTreeNode top, byte[] key) {
-        BTreeNode node = top;
-        long before = 0;
-        while (node instanceof BTreeBranchNode branch) {
-            int at = branch.childFor(key);
-            before += branch.counts.before(at);
-            node = branch.children[at];
-        }
-        return before + ((BTreeLeafNode) node).lowerBound(key);
+        return BTreeSearch.rank(root, key);
     }
 
     /** Whether the value most recently returned by {@link #get} or {@link #remove} is marked. */
@@ -309,6 +327,17 @@ public final class CopyOnWriteBTree implements ReadableBTree {
      */
     public void putMarked(byte[] key, byte[] value) {
         put(key, value, true);
+    }
+
+    /** Like {@link #put(byte[], byte[])}, but writes at once, and returns the previous value; null if there was none. */
+    public byte @Nullable [] getAndPut(byte[] key, byte[] value) {
+        flushWrites();
+        beginChange();
+        BTreeLeafNode leaf = writableLeaf(key);
+        int at = leaf.keys.find(key);
+        byte[] previous = at < 0 ? null : leaf.values.get(at);
+        write(leaf, at, key, value, false);
+        return previous;
     }
 
     void put(byte[] key, byte[] value, boolean mark) {
@@ -382,6 +411,7 @@ public final class CopyOnWriteBTree implements ReadableBTree {
     }
 
     private void beginChange() {
+        changeCount++;
         prefetched = null;
         captures.refresh();
     }
@@ -468,6 +498,12 @@ public final class CopyOnWriteBTree implements ReadableBTree {
 
     /** Sets the value of a key, copying and splitting nodes as needed. */
     private void insert(byte[] key, byte[] value, boolean mark) {
+        BTreeLeafNode leaf = writableLeaf(key);
+        write(leaf, leaf.keys.find(key), key, value, mark);
+    }
+
+    /** Returns the leaf for a key, with room for it, and records the {@link #path}. */
+    private BTreeLeafNode writableLeaf(byte[] key) {
         root = writable(root);
         if (root.isFull()) {
             root = new BTreeBranchNode(
@@ -485,8 +521,10 @@ public final class CopyOnWriteBTree implements ReadableBTree {
             path[depth] = at;
             node = branch.children[at];
         }
-        BTreeLeafNode leaf = (BTreeLeafNode) node;
-        int at = leaf.keys.find(key);
+        return (BTreeLeafNode) node;
+    }
+
+    private void write(BTreeLeafNode leaf, int at, byte[] key, byte[] value, boolean mark) {
         beforeWrite(key, leaf, at);
         countValue(at < 0 ? 0 : leaf.values.length(at), value.length);
         if (at < 0) {
@@ -634,6 +672,7 @@ public final class CopyOnWriteBTree implements ReadableBTree {
         }
         flushWrites();
         prefetched = null;
+        changeCount++;
         root = new BTreeLeafNode(captures.epoch(), BTreeNodeKeys.NONE, new PackedByteStrings(), 0);
         size = 0;
         bytes = 0;
@@ -667,23 +706,5 @@ public final class CopyOnWriteBTree implements ReadableBTree {
 
     private BTreeNode writable(BTreeNode node) {
         return captures.isCaptured(node.epoch) ? node.copy(captures) : node;
-    }
-
-    private static boolean visit(BTreeNode node, byte[] from, EntryVisitor visitor) {
-        if (node instanceof BTreeBranchNode branch) {
-            for (int at = branch.childFor(from); at < branch.children.length; at++) {
-                if (!visit(branch.children[at], from, visitor)) {
-                    return false;
-                }
-            }
-            return true;
-        }
-        BTreeLeafNode leaf = (BTreeLeafNode) node;
-        for (int at = leaf.lowerBound(from); at < leaf.keys.count(); at++) {
-            if (!leaf.values.visitValue(at, leaf.keys.get(at), leaf.isMarked(at), visitor)) {
-                return false;
-            }
-        }
-        return true;
     }
 }

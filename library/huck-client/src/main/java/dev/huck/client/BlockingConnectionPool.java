@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +50,19 @@ final class BlockingConnectionPool implements BlockingCommandRunner {
             request.complete(answer);
         });
         queue.accept(copy);
+        var unusedCancel = request.future().whenComplete((answer, failure) -> {
+            if (failure instanceof CancellationException) {
+                loop.execute(() -> cancel(copy, queue));
+            }
+        });
         return true;
+    }
+
+    /** The node cancels a blocked command whose connection is closed. */
+    private void cancel(PendingRequest request, HuckClientCommandQueue queue) {
+        if (!request.isDone() && busy.remove(queue)) {
+            queue.close();
+        }
     }
 
     private HuckClientCommandQueue acquire(String address, @Nullable String database) {

@@ -1,6 +1,6 @@
 package dev.huck.client;
 
-import dev.huck.common.FeedReads;
+import dev.huck.common.WaitingCommands;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
 import java.util.HashSet;
@@ -89,7 +89,7 @@ final class CommandCategories {
     boolean isBlocking(Command command) {
         Set<String> listed = blocking;
         if (!contains(listed == null ? KNOWN_BLOCKING_COMMANDS : listed, command)) {
-            return FeedReads.isBlocking(command);
+            return WaitingCommands.isBlocking(command);
         }
         boolean isStreamRead = command.name().equals("xread") || command.name().equals("xreadgroup");
         return !isStreamRead || IntStream.range(0, command.count()).anyMatch(i -> command.is(i, "block"));

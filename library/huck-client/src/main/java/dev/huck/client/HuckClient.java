@@ -2,6 +2,7 @@ package dev.huck.client;
 
 import dev.huck.common.DeadlockCheckedFuture;
 import dev.huck.common.KeyStoreFile;
+import dev.huck.common.WaitingCommands;
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Answer.Outcome;
 import dev.huck.raft.api.Client;
@@ -284,7 +285,12 @@ public final class HuckClient implements Client {
         } else {
             queue.add(request);
         }
-        return DeadlockCheckedFuture.of(request.future(), loop::inEventLoop);
+        CompletableFuture<Answer> answer = DeadlockCheckedFuture.of(request.future(), loop::inEventLoop);
+        if (request.isSingle(command -> command.name().equals(WaitingCommands.CALL))) {
+            var unused =
+                    answer.whenComplete((result, failure) -> request.future().cancel(false));
+        }
+        return answer;
     }
 
     private static long deadline(Duration limit) {

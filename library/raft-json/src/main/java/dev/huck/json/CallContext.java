@@ -4,7 +4,9 @@ import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.WriteContext;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,9 +23,19 @@ public final class CallContext {
     private static final String IN_A_TEST = "; in a unit test, call the method through a TestService";
     private static final ThreadLocal<CallContext> CURRENT = ThreadLocal.withInitial(CallContext::new);
 
-    private @Nullable ReadContext read;
-    private @Nullable WriteContext write;
-    private @Nullable ServiceExecutor executor;
+    private @Nullable Invocation call;
+
+    /**
+     * A pending timer.
+     *
+     * @param id what {@code schedule} has returned
+     * @param due the time of day of its next call
+     * @param period empty for a timer that runs once
+     * @param method the name of the method that it calls
+     * @param arguments the arguments of that call
+     */
+    public record Timer(
+            long id, Instant due, Optional<Duration> period, String method, List<@Nullable Object> arguments) {}
 
     private CallContext() {}
 
@@ -34,12 +46,12 @@ public final class CallContext {
      * @throws IllegalStateException if no method of a service is running on this thread
      */
     public static ReadContext read() {
-        ReadContext context = CURRENT.get().read;
-        if (context == null) {
+        Invocation call = CURRENT.get().call;
+        if (call == null) {
             throw new IllegalStateException(
                     "a context exists only while a node runs a @Read or @Write method" + IN_A_TEST);
         }
-        return context;
+        return call.read;
     }
 
     /**
@@ -50,7 +62,8 @@ public final class CallContext {
      * @throws IllegalStateException if no write is running on this thread
      */
     public static WriteContext write() {
-        WriteContext context = CURRENT.get().write;
+        Invocation call = CURRENT.get().call;
+        WriteContext context = call == null ? null : call.write;
         if (context == null) {
             throw new IllegalStateException(
                     "a write's context exists only while a node runs a @Write method" + IN_A_TEST);
@@ -66,7 +79,11 @@ public final class CallContext {
      * @throws IllegalStateException if the service's interface lacks {@link KnowsCaller}, or if no method is running on this thread
      */
     public static Optional<String> caller() {
-        return executor().caller();
+        Invocation call = call();
+        if (!call.executor.knowsCallers()) {
+            throw new IllegalStateException("to know its caller, the service's interface must be marked @KnowsCaller");
+        }
+        return Optional.ofNullable(call.user);
     }
 
     /**
@@ -79,7 +96,7 @@ public final class CallContext {
      * @throws IllegalStateException if the service's interface lacks {@code @Emits}, or if no write is running on this thread
      */
     public static void emit(Object event) {
-        executor().emit(write(), event);
+        call().executor.emit(write(), event);
     }
 
     /**
@@ -92,7 +109,12 @@ public final class CallContext {
      * @throws IllegalStateException if no write is running on this thread
      */
     public static void retainKey(Duration time) {
-        executorOfWrite("retain a key").retainKey(time);
+        Invocation call = callOfWrite("retain a key");
+        if (time.isNegative() || time.compareTo(IdempotencyKeys.MAX_RETENTION) > 0) {
+            throw new IllegalArgumentException(
+                    "a key can be retained for 0 to " + IdempotencyKeys.MAX_RETENTION.toDays() + " days, not " + time);
+        }
+        call.keyRetention = time;
     }
 
     /**
@@ -104,10 +126,10 @@ public final class CallContext {
      *
      * <p>The timer is part of the replicated state, so the call runs once, whatever restarts and leader changes come in
      * between. Timers run in order of their times and then their ids. The call's result is discarded; if it throws an
-     * exception, the nodes log that, and do not repeat the call. Like other changes, a timer stays if the write that has
-     * scheduled it throws an exception afterwards.
+     * exception, the nodes log that, and do not repeat the call. If the write that has
+     * scheduled it throws an exception afterwards, the timer is undone in a service with tables, and stays in any other.
      *
-     * <p>A service can have 250,000 pending timers, with 32 MiB of their commands. The write that reaches this limit still
+     * <p>A service without tables can have 250,000 pending timers, with 32 MiB of their commands. The write that reaches this limit still
      * finishes. Further calls of its method are refused before they begin, until there is room again.
      *
      * @param service the service's interface
@@ -121,7 +143,7 @@ public final class CallContext {
      * @throws IllegalStateException if no write is running on this thread
      */
     public static <T> long schedule(Class<T> service, Duration delay, ScheduledCall<T> call) {
-        return timers().schedule(write(), service, delay, call);
+        return serviceTimers().schedule(write(), service, delay, call);
     }
 
     /**
@@ -135,7 +157,7 @@ public final class CallContext {
      * @return the timer's id
      */
     public static <T> long schedule(Class<T> service, Instant time, ScheduledCall<T> call) {
-        return timers().schedule(write(), service, time, call);
+        return serviceTimers().schedule(write(), service, time, call);
     }
 
     /**
@@ -146,41 +168,90 @@ public final class CallContext {
      * @throws IllegalStateException if no write is running on this thread
      */
     public static boolean cancel(long timer) {
-        return timers().cancel(timer);
+        return serviceTimers().cancel(timer);
     }
 
-    private static ServiceTimers timers() {
-        return executorOfWrite("schedule or cancel a timer").timers();
+    /**
+     * Like {@link #schedule(Class, Duration, ScheduledCall)}, for a call that repeats until the timer is {@linkplain #cancel cancelled}. An
+     * exception in one call does not end the timer. The calls that fall into an outage are not made up for.
+     *
+     * @param service the service's interface
+     * @param period the time until the first call, and between the calls; at least a millisecond
+     * @param call names the method and its arguments, which are copied now
+     * @param <T> the interface
+     * @return the timer's id
+     */
+    public static <T> long scheduleRepeating(Class<T> service, Duration period, ScheduledCall<T> call) {
+        return serviceTimers().scheduleRepeating(write(), service, period, call);
     }
 
-    private static ServiceExecutor executorOfWrite(String action) {
-        CallContext current = CURRENT.get();
-        if (current.write == null || current.executor == null) {
+    /**
+     * Lists the pending timers: first those with a delay or a period, and then those for a date, each kind in the order of their times.
+     *
+     * @return a lazy stream, for the running call only
+     * @throws IllegalStateException if no method of a service is running on this thread
+     */
+    public static Stream<Timer> timers() {
+        Invocation call = call();
+        return call.executor.timers().list(call.timers, call.read.leadNanos());
+    }
+
+    /**
+     * Says that the running write has nothing to return yet:
+     *
+     * <pre>{@code
+     * Map.Entry<Long, Job> next = jobs.pollFirstEntry();
+     * if (next == null) {
+     *     CallContext.waitForChange(timeout);
+     *     return Optional.empty();
+     * }
+     * }</pre>
+     *
+     * <p>This method returns at once. When the write ends, it is undone, and its caller gets no reply yet. The write runs again whenever a
+     * key or range that it has read changes, after the calls that have waited longer. At the timeout, it runs a last time, and then its
+     * result counts. A proxy shortens the timeout so that the result arrives within the proxy's own.
+     *
+     * <p>A change of a field runs the write again within a second, and at once if it has read no table.
+     *
+     * @param timeout counted from the first run, in replicated time; the write does not wait unless it is positive
+     * @throws IllegalStateException unless the running method is marked {@code @Write(waits = true)}
+     */
+    public static void waitForChange(Duration timeout) {
+        Invocation call = call();
+        if (call.maxWait == null) {
+            throw new IllegalStateException("only a method that is marked @Write(waits = true) can wait");
+        }
+        call.wait = timeout;
+    }
+
+    private static ServiceTimers serviceTimers() {
+        return callOfWrite("schedule or cancel a timer").executor.timers();
+    }
+
+    private static Invocation callOfWrite(String action) {
+        Invocation call = CURRENT.get().call;
+        if (call == null || call.write == null) {
             throw new IllegalStateException("only a @Write method that a node runs can " + action + IN_A_TEST);
         }
-        return current.executor;
+        return call;
     }
 
-    private static ServiceExecutor executor() {
-        ServiceExecutor executor = CURRENT.get().executor;
-        if (executor == null) {
+    private static Invocation call() {
+        Invocation call = CURRENT.get().call;
+        if (call == null) {
             throw new IllegalStateException("no node is running a @Read or @Write method on this thread" + IN_A_TEST);
         }
-        return executor;
+        return call;
     }
 
-    /** Sets this thread's context until {@link #end} is called; {@code write} is null for a read. */
-    static CallContext begin(ReadContext read, @Nullable WriteContext write, ServiceExecutor executor) {
+    /** Sets this thread's context until {@link #end} is called. */
+    static CallContext begin(Invocation call) {
         CallContext current = CURRENT.get();
-        current.read = read;
-        current.write = write;
-        current.executor = executor;
+        current.call = call;
         return current;
     }
 
     void end() {
-        read = null;
-        write = null;
-        executor = null;
+        call = null;
     }
 }

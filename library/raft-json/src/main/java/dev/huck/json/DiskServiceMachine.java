@@ -11,9 +11,12 @@ import java.util.Optional;
 
 /** A typed service whose implementation keeps its own state on disk. Timers and idempotency keys are stored in the commit point. */
 final class DiskServiceMachine extends ServiceMachine implements DiskState {
+    private static final CommitPoint EMPTY = CommitPoint.of(0, new byte[0]);
+
     private final DiskState store;
 
-    private TimerStorage.Captured committed = TimerStorage.Captured.EMPTY;
+    /** The last commit point, with its timers and keys. */
+    private CommitPoint committed = EMPTY;
 
     DiskServiceMachine(ServiceInterface service, DiskState store) {
         super(service, store);
@@ -46,34 +49,39 @@ final class DiskServiceMachine extends ServiceMachine implements DiskState {
 
     /** Returns the commit point as the engine has written it. */
     private Optional<CommitPoint> loadTimers(Optional<CommitPoint> stored, Path folder) throws IOException {
-        TimerStorage.Split<CommitPoint> saved = TimerStorage.split(stored.orElse(CommitPoint.of(0, new byte[0])));
+        committed = stored.orElse(EMPTY);
         try {
-            executor.restore(saved);
+            CommitPoint rest = executor.restore(committed);
+            return stored.map(point -> rest);
         } catch (IOException e) {
             throw new HuckException.StartFailed("MACHINE in " + folder + ", " + e.getMessage(), e);
         }
-        committed = executor.capture();
-        return stored.map(point -> saved.rest());
     }
 
     @Override
     public void commit(CommitPoint point) throws IOException {
         TimerStorage.Captured captured = executor.capture();
+        CommitPoint whole;
+        try {
+            whole = TimerStorage.addTo(point, captured);
+        } finally {
+            captured.discard();
+        }
         // After a commit at index 0, the next start clears the state, so its timers need not be stored.
-        store.commit(point.index() == 0 ? point : TimerStorage.addTo(point, captured));
-        committed = captured;
+        store.commit(point.index() == 0 ? point : whole);
+        committed = whole;
     }
 
     @Override
     public void rollback() throws IOException {
         store.rollback();
-        executor.reset(committed);
+        executor.restore(committed);
     }
 
     @Override
     public void clear() throws IOException {
         store.clear();
-        executor.reset(TimerStorage.Captured.EMPTY);
+        executor.restore(EMPTY);
     }
 
     @Override
@@ -83,7 +91,7 @@ final class DiskServiceMachine extends ServiceMachine implements DiskState {
 
     @Override
     public void restore(DataInput in) throws IOException {
-        store.restore(executor.restore(TimerStorage.split(in)));
+        store.restore(executor.restore(in));
     }
 
     @Override

@@ -83,21 +83,9 @@ final class ExceptionCodec {
         }
     }
 
-    /**
-     * Returns a constructor that runs only {@code Throwable(String)}, because the class's own constructors may build the
-     * message from anything. The JDK offers this factory to serialization libraries; javac warns of a direct reference.
-     */
+    /** Returns a constructor that runs only {@code Throwable(String)}, because the class's own constructors may build the message from anything. */
     private static Constructor<?> messageConstructor(Class<?> type) {
-        try {
-            Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
-            return (Constructor<?>) factory.getMethod("newConstructorForSerialization", Class.class, Constructor.class)
-                    .invoke(
-                            factory.getMethod("getReflectionFactory").invoke(null),
-                            type,
-                            Throwable.class.getConstructor(String.class));
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalArgumentException(type.getName() + " can't be sent without the module jdk.unsupported", e);
-        }
+        return SerializationConstructors.of(type, Throwable.class, String.class);
     }
 
     Class<?> type() {

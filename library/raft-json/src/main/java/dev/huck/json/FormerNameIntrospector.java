@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.cfg.MapperConfig;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.databind.introspect.AnnotatedField;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
 import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
 import com.fasterxml.jackson.databind.introspect.AnnotationIntrospectorPair;
@@ -31,6 +32,13 @@ final class FormerNameIntrospector extends AnnotationIntrospectorPair {
 
     FormerNameIntrospector(AnnotationIntrospector others) {
         super(others, NopAnnotationIntrospector.instance);
+    }
+
+    /** Tables and indexes are no part of a state's JSON. */
+    @Override
+    public boolean hasIgnoreMarker(AnnotatedMember member) {
+        return (member instanceof AnnotatedField && TableFields.isTableOrIndex(member.getRawType()))
+                || super.hasIgnoreMarker(member);
     }
 
     /** Renames by a strategy, because Jackson would move a property that has an explicit name. */

@@ -1,5 +1,7 @@
 package dev.huck.json;
 
+import dev.huck.btree.CopyOnWriteBTree;
+import dev.huck.btree.ReadableBTree;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.StateChecksum;
 import dev.huck.raft.api.TimeCorrection;
@@ -11,17 +13,14 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.PriorityQueue;
+import java.util.Iterator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The replicated outcomes of the calls that had an idempotency key. Keys are hashed, so their length costs no memory. */
 final class IdempotencyKeys {
-    // These constants decide the outcome of logged writes, so changing them would change a replay.
+    // A service with tables has no limits but its memory. These constants decide the outcome of logged writes, so
+    // changing them would change a replay.
     static final int MAX_KEYS = 1_000_000;
     static final int MAX_REPLY_BYTES = 128 << 20;
     /** Each commit of a state on disk copies all keys several times, which the node's check of its heap can't foresee. */
@@ -30,12 +29,25 @@ final class IdempotencyKeys {
     private static final int SAVED_BYTES_PER_KEY = 4 * Long.BYTES + Integer.BYTES;
     static final Duration DEFAULT_RETENTION = Duration.ofHours(24);
     static final Duration MAX_RETENTION = Duration.ofDays(3650);
+    // The first bytes of the tree's keys.
+    private static final byte BY_KEY = 0;
+    private static final byte BY_EXPIRY = 1;
+
+    private static final int ESTIMATED_BYTES_PER_KEY = 100;
     private static final int MAX_REMOVALS_PER_STEP = 10_000;
     /** Expired keys wait this long for a tick, so that one log entry removes many of them. */
     private static final long TICK_DELAY_NANOS = Duration.ofMinutes(1).toNanos();
 
     /** The first 128 bits of a key's SHA-256. */
     record Key(long high, long low) {
+        byte[] toBytes() {
+            return new ByteWriter()
+                    .writeByte(BY_KEY)
+                    .writeFixedLong(high)
+                    .writeFixedLong(low)
+                    .toByteArray();
+        }
+
         static Key of(String key) {
             try {
                 ByteBuffer hash = ByteBuffer.wrap(
@@ -61,21 +73,40 @@ final class IdempotencyKeys {
         }
     }
 
-    private final Map<Key, Outcome> byKey = new LinkedHashMap<>();
-    /** May also have expired outcomes that {@link #find} has removed from the map. */
-    private final PriorityQueue<Outcome> byExpiry = new PriorityQueue<>(Comparator.comparingLong(Outcome::expiry)
-            .thenComparingLong(outcome -> outcome.key().high())
-            .thenComparingLong(outcome -> outcome.key().low()));
+    /** The outcomes at one log index, which any thread may read until they are released. */
+    record Captured(CopyOnWriteBTree.CapturedView tree, long checksum) {
+        boolean isEmpty() {
+            return tree.size() == 0;
+        }
+
+        void addTo(StateChecksum parts) {
+            if (!isEmpty()) {
+                parts.part("idempotency keys").add(checksum);
+            }
+        }
+
+        void writeTo(DataOutput out) throws IOException {
+            out.writeInt((int) (tree.size() / 2));
+            for (Iterator<Outcome> each = outcomesIn(tree).iterator(); each.hasNext(); ) {
+                Outcome outcome = each.next();
+                out.writeLong(outcome.key().high());
+                out.writeLong(outcome.key().low());
+                out.writeLong(outcome.call());
+                out.writeLong(outcome.expiry());
+                out.writeInt(outcome.reply().length);
+                out.write(outcome.reply());
+            }
+        }
+    }
+
+    /** Has each outcome by its key, and each key behind its expiry. */
+    private final CopyOnWriteBTree tree = new CopyOnWriteBTree();
 
     private long replyBytes;
     private long checksum;
 
-    IdempotencyKeys(List<Outcome> saved) {
-        saved.forEach(this::add);
-    }
-
     int size() {
-        return byKey.size();
+        return (int) (tree.size() / 2);
     }
 
     long replyBytes() {
@@ -86,7 +117,7 @@ final class IdempotencyKeys {
     @Nullable
     Outcome find(Key key, long now) {
         removeExpired(now);
-        Outcome outcome = byKey.get(key);
+        Outcome outcome = get(key);
         if (outcome != null && outcome.expiry() <= now) {
             remove(outcome);
             return null;
@@ -112,69 +143,100 @@ final class IdempotencyKeys {
     }
 
     void add(Outcome outcome) {
-        byKey.put(outcome.key(), outcome);
-        byExpiry.add(outcome);
+        tree.getAndPut(
+                outcome.key().toBytes(),
+                new ByteWriter()
+                        .writeFixedLong(outcome.call())
+                        .writeLong(outcome.expiry())
+                        .write(outcome.reply())
+                        .toByteArray());
+        tree.getAndPut(expiryKey(outcome), new byte[0]);
         replyBytes += outcome.reply().length;
         checksum += outcome.checksum();
     }
 
+    private static byte[] expiryKey(Outcome outcome) {
+        return new ByteWriter()
+                .writeByte(BY_EXPIRY)
+                .writeLong(outcome.expiry())
+                .write(outcome.key().toBytes())
+                .toByteArray();
+    }
+
+    private @Nullable Outcome get(Key key) {
+        byte[] value = tree.get(key.toBytes());
+        return value == null ? null : decode(key, value);
+    }
+
+    private static Outcome decode(Key key, byte[] value) {
+        ByteReader in = new ByteReader(value);
+        return new Outcome(key, in.readFixedLong(), in.readLong(), in.readRest());
+    }
+
+    private static Key readKey(ByteReader in) {
+        in.readByte();
+        return new Key(in.readFixedLong(), in.readFixedLong());
+    }
+
+    private static Stream<Outcome> outcomesIn(ReadableBTree tree) {
+        return tree.stream(new byte[] {BY_KEY}, new byte[] {BY_EXPIRY})
+                .map(entry -> decode(readKey(new ByteReader(entry.key())), entry.value()));
+    }
+
+    /** Returns the key that expires first, if it does so by a time. */
+    private @Nullable Outcome firstExpiring(long until) {
+        if (tree.size() == 0) {
+            return null;
+        }
+        ByteReader in = new ByteReader(
+                tree.iterator(new byte[] {BY_EXPIRY}, null, false).next().key());
+        in.readByte();
+        return in.readLong() <= until ? get(readKey(in)) : null;
+    }
+
+    long estimatedBytes() {
+        return tree.estimatedBytes();
+    }
+
+    /** Estimates the memory that a key with a reply takes. */
+    static long bytesOf(byte[] reply) {
+        return (long) ESTIMATED_BYTES_PER_KEY + reply.length;
+    }
+
     private void remove(Outcome outcome) {
-        byKey.remove(outcome.key());
+        tree.remove(outcome.key().toBytes());
+        tree.remove(expiryKey(outcome));
         replyBytes -= outcome.reply().length;
         checksum -= outcome.checksum();
-        // The queue must begin with an outcome of the map, as it does on a node that has loaded a snapshot.
-        while (!byExpiry.isEmpty()
-                && !byExpiry.element().equals(byKey.get(byExpiry.element().key()))) {
-            byExpiry.remove();
-        }
     }
 
     /** Returns these keys without the age that a jump of the time would give them. */
     IdempotencyKeys moved(TimeCorrection correction) {
-        return new IdempotencyKeys(byKey.values().stream()
-                .map(old -> new Outcome(old.key(), old.call(), correction.move(old.expiry()), old.reply()))
-                .toList());
+        IdempotencyKeys moved = new IdempotencyKeys();
+        outcomesIn(tree)
+                .forEach(old ->
+                        moved.add(new Outcome(old.key(), old.call(), correction.move(old.expiry()), old.reply())));
+        return moved;
     }
 
     long nextTick() {
-        return byExpiry.isEmpty() ? Long.MAX_VALUE : byExpiry.element().expiry() + TICK_DELAY_NANOS;
+        Outcome first = firstExpiring(Long.MAX_VALUE);
+        return first == null ? Long.MAX_VALUE : first.expiry() + TICK_DELAY_NANOS;
     }
 
     void removeExpired(long now) {
-        for (int i = 0;
-                i < MAX_REMOVALS_PER_STEP
-                        && !byExpiry.isEmpty()
-                        && byExpiry.element().expiry() <= now;
-                i++) {
-            remove(byExpiry.element());
+        Outcome expired;
+        for (int i = 0; i < MAX_REMOVALS_PER_STEP && (expired = firstExpiring(now)) != null; i++) {
+            remove(expired);
         }
     }
 
-    void addTo(StateChecksum parts) {
-        if (!byKey.isEmpty()) {
-            parts.part("idempotency keys").add(checksum);
-        }
+    Captured capture() {
+        return new Captured(tree.capture(), checksum);
     }
 
-    /** Returns the outcomes as they are now, in the same order on every node. */
-    List<Outcome> capture() {
-        return new ArrayList<>(byKey.values());
-    }
-
-    static void write(List<Outcome> outcomes, DataOutput out) throws IOException {
-        out.writeInt(outcomes.size());
-        for (Outcome outcome : outcomes) {
-            out.writeLong(outcome.key().high());
-            out.writeLong(outcome.key().low());
-            out.writeLong(outcome.call());
-            out.writeLong(outcome.expiry());
-            out.writeInt(outcome.reply().length);
-            out.write(outcome.reply());
-        }
-    }
-
-    static List<Outcome> read(DataInput in) throws IOException {
-        List<Outcome> outcomes = new ArrayList<>();
+    static IdempotencyKeys read(DataInput in) throws IOException {
+        IdempotencyKeys outcomes = new IdempotencyKeys();
         for (int left = in.readInt(); left > 0; left--) {
             outcomes.add(
                     new Outcome(new Key(in.readLong(), in.readLong()), in.readLong(), in.readLong(), readReply(in)));

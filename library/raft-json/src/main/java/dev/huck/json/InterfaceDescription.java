@@ -28,7 +28,7 @@ record InterfaceDescription(ServiceSchema schema, List<ServiceSchema.Write> read
 
     static InterfaceDescription of(ServiceInterface service) {
         // The schema has no fields for a state on disk.
-        ServiceSchema schema = ServiceSchema.of(service, DiskState.class, service.newestVersion());
+        ServiceSchema schema = ServiceSchema.of(service, DiskState.class, null, service.newestVersion());
         return new InterfaceDescription(
                 schema,
                 service.methods().stream()

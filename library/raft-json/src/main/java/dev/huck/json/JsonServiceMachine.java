@@ -31,6 +31,6 @@ final class JsonServiceMachine extends ServiceMachine {
 
     @Override
     public void restore(DataInput in) throws IOException {
-        snapshots.restore(executor.restore(TimerStorage.split(in)));
+        snapshots.restore(executor.restore(in));
     }
 }

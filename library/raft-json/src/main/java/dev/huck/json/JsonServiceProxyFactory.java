@@ -23,7 +23,7 @@ public final class JsonServiceProxyFactory implements Client.ProxyFactory {
         SessionPipeline<Result> pipeline = ServiceCall.newPipeline(
                 client, timeout, description -> InterfaceDescription.check(service, description));
         return service.cast(
-                new ServiceInvocationHandler(service, methods, client, pipeline, CallOptions.NONE).newProxy());
+                new ServiceInvocationHandler(service, methods, client, pipeline, timeout, CallOptions.NONE).newProxy());
     }
 
     @Override

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectWriter;
@@ -19,6 +20,7 @@ import dev.huck.raft.api.StateChecksum;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes and restores a state object. The format is the state's JSON, followed by a second JSON object with
@@ -123,6 +125,20 @@ final class JsonStateCodec {
         } catch (JsonMappingException e) {
             throw StateErrors.unwritable(state, e);
         }
+    }
+
+    /** Writes a value as if a field of the state had it. */
+    byte[] writeValue(Object value, JavaType type) throws IOException {
+        return JSON.writerFor(type).withAttribute(AddedFields.class, added).writeValueAsBytes(value);
+    }
+
+    static JsonParser createParser(byte[] json) throws IOException {
+        return JSON.createParser(json);
+    }
+
+    /** Reads the value at the parser's token. */
+    static @Nullable Object readValue(JsonParser in, JavaType type) throws IOException {
+        return JSON.readerFor(type).readValue(in);
     }
 
     void restore(byte[] json) throws IOException {

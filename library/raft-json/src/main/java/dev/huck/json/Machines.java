@@ -3,6 +3,8 @@ package dev.huck.json;
 import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.Retired;
+import java.lang.reflect.Field;
 import java.util.Arrays;
 import java.util.function.Consumer;
 
@@ -29,7 +31,8 @@ public final class Machines {
      * {@link CallContext}. Mark later additions with {@link dev.huck.raft.api.Since}. Compile with {@code -parameters},
      * so that help and errors name the parameters.
      *
-     * <p>The implementation's fields are the state, which is saved as {@link #json} describes. If the implementation is
+     * <p>The implementation's fields are the state. Keep data that grows in {@link Table}s. A state without a table
+     * is saved as {@link #json} describes. If the implementation is
      * a {@link DiskState}, then so is the state machine, and the implementation saves its state itself. So does a
      * {@link Snapshottable}, whose state is in the heap.
      *
@@ -55,18 +58,34 @@ public final class Machines {
             throw new HuckException.StartFailed(
                     "ERR @AfterRecovery belongs on a method of the interface " + service.getSimpleName(), null);
         }
-        ServiceInterface methods;
         try {
-            methods = ServiceInterface.served(service, implementation instanceof DiskState);
+            return create(
+                    ServiceInterface.served(service, implementation instanceof DiskState),
+                    service.cast(implementation));
         } catch (IllegalArgumentException e) {
             throw new HuckException.StartFailed("ERR " + e.getMessage(), e);
         }
-        if (implementation instanceof DiskState store) {
+    }
+
+    private static Machine create(ServiceInterface methods, Object implementation) {
+        if (!(implementation instanceof DiskState) && TableFields.hasTables(implementation)) {
+            JsonMachine.refuseProxy(implementation);
+            return new TableServiceMachine(methods, implementation);
+        } else if (methods.methods().stream().anyMatch(ServiceMethod::waits)) {
+            throw new IllegalArgumentException("only a service with a Table can have a method that waits");
+        } else if (TableFields.instanceFields(implementation.getClass()).anyMatch(Machines::needsTables)) {
+            throw new IllegalArgumentException(
+                    "a DiskState can't have a Table, and only a class with a Table can have a @Retired field");
+        } else if (implementation instanceof DiskState store) {
             return new DiskServiceMachine(methods, store);
         }
         return implementation instanceof Snapshottable state
                 ? new SnapshottableServiceMachine(methods, state)
-                : new JsonServiceMachine(methods, service.cast(implementation));
+                : new JsonServiceMachine(methods, implementation);
+    }
+
+    private static boolean needsTables(Field field) {
+        return field.isAnnotationPresent(Retired.class) || TableFields.isTableOrIndex(field.getType());
     }
 
     /**
@@ -100,6 +119,9 @@ public final class Machines {
      *     machine has this object
      */
     public static <S> Machine json(S state, Consumer<Commands<S>> declare) {
+        if (TableFields.hasTables(state)) {
+            throw new HuckException.StartFailed("ERR only a typed service can have a Table: use Machines.of", null);
+        }
         Commands<S> commands = new Commands<>(state);
         declare.accept(commands);
         return new JsonMachine(state, commands.table(), commands.ticks(), /* newestVersion= */ 1);

@@ -2,10 +2,12 @@ package dev.huck.json;
 
 import dev.huck.json.ServiceSchema.Kind;
 import dev.huck.json.ServiceSchema.Part;
+import dev.huck.json.ServiceSchema.Stored;
 import dev.huck.json.ServiceSchema.Write;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -29,6 +31,9 @@ final class SchemaComparison {
     /** What to do instead of changing the type that is being compared. */
     private String remedy = REPLACE;
 
+    /** Whether that type is in a table or a field, where an integer may become wider. */
+    private boolean isStored;
+
     private record Visit(String typeBefore, String typeNow, boolean isResult) {}
 
     private SchemaComparison(ServiceSchema before, ServiceSchema now, int oldestVersion, boolean hasOtherMembers) {
@@ -49,12 +54,17 @@ final class SchemaComparison {
         if (before.newestVersion() >= oldestVersion) {
             comparison.compareMethods();
             comparison.compareState();
+            comparison.compareMigrations();
+            comparison.compareTables();
             comparison.compareFeature("@KnowsCaller", before.callerSince(), now.callerSince(), "give it since = %s");
-            comparison.compareFeature(
-                    "Snapshottable",
-                    before.snapshotSince(),
-                    now.snapshotSince(),
-                    "mark its method snapshot() @Since(%s)");
+            // Once its tables are in use, a service no longer writes its own snapshots.
+            if (before.stored() == null) {
+                comparison.compareFeature(
+                        "Snapshottable",
+                        before.snapshotSince(),
+                        now.snapshotSince(),
+                        "mark its method snapshot() @Since(%s)");
+            }
         }
         comparison.compareEvents();
         return List.copyOf(comparison.conflicts);
@@ -106,6 +116,67 @@ final class SchemaComparison {
             conflicts.add("The field " + path + " is in a nested class, where @Since gives the service no new version:"
                     + " in the service's class, also mark the method that fills the field @Since(" + since + ").");
         }
+    }
+
+    private void compareMigrations() {
+        Map<String, Integer> old = Objects.requireNonNullElse(before.migrations(), Map.of());
+        Map<String, Integer> migrations = Objects.requireNonNullElse(now.migrations(), Map.of());
+        migrations.forEach((name, version) -> {
+            if (!version.equals(old.get(name)) && version < nextVersion()) {
+                conflicts.add(
+                        "The migration " + name + " needs a new version: give it @Migration(" + nextVersion() + ").");
+            }
+        });
+        old.forEach((name, version) -> {
+            if (!migrations.containsKey(name) && oldestVersion < version) {
+                conflicts.add("The migration " + name + " is missing: keep it, or mark the interface @Since(" + version
+                        + ").");
+            }
+        });
+    }
+
+    private void compareTables() {
+        isStored = true;
+        remedy = "add another one, and fill it in a @Migration";
+        for (Stored old : Objects.requireNonNullElse(before.stored(), List.<Stored>of())) {
+            Stored same = now.findStored(old.name());
+            if (same != null && same.kind() == old.kind()) {
+                compareStored(old, same);
+            } else if (old.retired() == 0 && (hasOtherMembers || old.kind() != Stored.Kind.INDEX)) {
+                conflicts.add("The " + describe(old)
+                        + " is missing. If it was renamed, mark it @Formerly. To remove it, first release"
+                        + " it with @Retired(" + nextVersion() + ").");
+            } else if (oldestVersion < old.retired()) {
+                conflicts.add("The retired " + describe(old) + " is missing: mark the interface @Since(" + old.retired()
+                        + ").");
+            }
+        }
+        for (Stored added : Objects.requireNonNullElse(now.stored(), List.<Stored>of())) {
+            if (before.stored() != null && before.findStored(added.name()) == null) {
+                checkAddition(describe(added), added.since());
+            } else if (before.stored() == null && added.kind() == Stored.Kind.TABLE && added.since() < nextVersion()) {
+                conflicts.add("The " + describe(added) + " is new, and makes each write a transaction: mark it @Since("
+                        + nextVersion() + ").");
+            }
+        }
+        isStored = false;
+    }
+
+    private void compareStored(Stored old, Stored same) {
+        if (Math.max(old.since(), oldestVersion) != Math.max(same.since(), oldestVersion)) {
+            reportOtherVersion(describe(same), old.since());
+        }
+        if (same.retired() != old.retired()
+                && Math.min(same.retired(), old.retired() == 0 ? Integer.MAX_VALUE : old.retired()) < nextVersion()) {
+            conflicts.add("The " + describe(same) + " must be marked @Retired("
+                    + (old.retired() == 0 ? nextVersion() : old.retired()) + ").");
+        }
+        compareTypes("key of the " + describe(same), old.keyType(), same.keyType(), true);
+        compareTypes(describe(same), old.type(), same.type(), false);
+    }
+
+    private static String describe(Stored stored) {
+        return stored.kind().name().toLowerCase(Locale.ROOT) + " " + stored.name();
     }
 
     private void compareMethods() {
@@ -192,7 +263,9 @@ final class SchemaComparison {
         ServiceSchema.Type old = before.type(keyBefore);
         ServiceSchema.Type type = now.type(key);
         if (old.kind() != type.kind()
-                || (old.kind() == Kind.SCALAR && !old.name().equals(type.name()))) {
+                || (old.kind() == Kind.SCALAR
+                        && !old.name().equals(type.name())
+                        && !(isStored && StateFieldTypes.keepsValues(old.name(), type.name())))) {
             conflicts.add("The " + what + " has " + type.name() + " in place of " + old.name() + ": keep the type, or "
                     + remedy + ".");
             return;

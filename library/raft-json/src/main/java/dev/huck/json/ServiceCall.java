@@ -25,7 +25,7 @@ final class ServiceCall extends PendingCall<Result> {
     /** The command that carries a write with its idempotency key. */
     static final String KEYED_COMMAND = "huck.once";
 
-    final @Nullable ObservedCall observed;
+    private final @Nullable ObservedCall observed;
     private final @Nullable String key;
 
     private final Client client;
@@ -56,11 +56,18 @@ final class ServiceCall extends PendingCall<Result> {
     }
 
     private static CompletionStage<Attempt<Result>> attempt(CompletionStage<Answer> asked) {
-        return asked.thenApply(answer -> answer.outcome() == Answer.Outcome.ANSWERED
+        return asked.thenApply(answer -> isResult(answer)
                 ? Attempt.answered(answer.result(), answer.result() instanceof Result.Int id ? id.value() : 0)
                 : Attempt.failed(
                         answer.outcome() == Answer.Outcome.UNKNOWN,
                         answer.result() instanceof Result.Error error ? error.message() : ""));
+    }
+
+    /** Whether an answer ends a call, which is otherwise sent again. */
+    static boolean isResult(Answer answer) {
+        return answer.outcome() == Answer.Outcome.ANSWERED
+                && !(answer.result() instanceof Result.Error error
+                        && error.message().equals(ReservedErrors.MIGRATING));
     }
 
     @Override
@@ -100,6 +107,10 @@ final class ServiceCall extends PendingCall<Result> {
 
     @Override
     protected RuntimeException failure(boolean isUnknown, String reason) {
+        return failure(command, isUnknown, reason);
+    }
+
+    static RuntimeException failure(Command command, boolean isUnknown, String reason) {
         if (!isUnknown && ReservedErrors.isMissingGroup(reason)) {
             return new CommandException(reason);
         }

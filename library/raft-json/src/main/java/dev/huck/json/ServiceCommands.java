@@ -1,17 +1,18 @@
 package dev.huck.json;
 
 import dev.huck.common.RewordedException;
+import dev.huck.common.WaitingCommands;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.ReadHandler;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
 import java.io.IOException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The commands of a typed service: checks those that are being routed, and passes logged ones to the executor. */
@@ -21,6 +22,10 @@ final class ServiceCommands {
 
     private static final String KEYS_TOO_EARLY = "ERR idempotency keys work once all members speak peer protocol "
             + KEYS_PROTOCOL + "; nothing was done: upgrade Huck on all nodes, and raise a held version";
+
+    private static final String FULL = "huck.full";
+    private static final Command HEAP_IS_FULL = Command.of(FULL, 1);
+    private static final Command HEAP_HAS_ROOM = Command.of(FULL, 0);
 
     private final ServiceInterface service;
     private final ServiceExecutor executor;
@@ -40,10 +45,12 @@ final class ServiceCommands {
         CommandTable.Builder builder = CommandTable.builder();
         for (ServiceMethod method : service.methods()) {
             for (String name : method.names()) {
-                if (method.isWrite()) {
+                if (method.waits()) {
+                    builder.blocking(name, method.arity(), writer, method::describe);
+                } else if (method.isWrite()) {
                     builder.write(name, method.arity(), writer, method::describe);
                 } else {
-                    builder.read(name, method.arity(), reader(method), method::describe);
+                    builder.read(name, method.arity(), executor.reader(method), method::describe);
                 }
             }
         }
@@ -54,6 +61,18 @@ final class ServiceCommands {
                         "idempotency-key",
                         "command",
                         "[argument ...]"));
+        if (executor.tables() != null) {
+            builder.write(FULL, Arity.arity(1), this::setFull, spec -> spec.flags("internal")
+                    .help("Says whether the cluster's heap is full; not for clients.", "full"));
+        }
+        if (service.methods().stream().anyMatch(ServiceMethod::waits)) {
+            builder.blocking(WaitingCommands.CALL, Arity.atLeast(2), writer, spec -> spec.flags("carries_command")
+                    .help(
+                            "Runs a write that may wait, once for an idempotency key.",
+                            "milliseconds:key",
+                            "command",
+                            "[argument ...]"));
+        }
         if (service.callerSince() != 0) {
             builder.write(CallEnvelope.AS, Arity.atLeast(2), writer, spec -> spec.flags("internal", "carries_command")
                     .help("Carries the user of a call; not for clients.", "user", "command", "[argument ...]"));
@@ -75,6 +94,9 @@ final class ServiceCommands {
     void route(Applier applier, Command command) {
         CallEnvelope given = CallEnvelope.of(command);
         ServiceMethod found = service.find(given.call());
+        if (command.name().equals(FULL) && !isReportOfHeap(command)) {
+            throw CommandException.unknown(command);
+        }
         if ((found == null && given.isEmpty()) || service.isRecoveryByNode(command)) {
             table.dispatch(applier, command);
             return;
@@ -92,11 +114,15 @@ final class ServiceCommands {
         boolean lacksUser = given.user() == null && needsUser(method, caller);
         if (stored != null || lacksUser) {
             String user = lacksUser ? caller.user() : given.user();
-            applier.replace(new CallEnvelope(user, given.key(), stored == null ? given.call() : stored).toCommand());
+            applier.replace(
+                    new CallEnvelope(user, given.key(), given.maxWaitMillis(), stored == null ? given.call() : stored)
+                            .toCommand());
+        } else if (method.waits()) {
+            applier.writeOrWait(writer, command);
         } else if (method.isWrite()) {
             applier.write(writer, command);
         } else {
-            applier.read(reader(method), command);
+            applier.read(executor.reader(method), command);
         }
     }
 
@@ -129,7 +155,7 @@ final class ServiceCommands {
             return;
         }
         if (found != null && !found.isWrite()) {
-            applier.read(reader(found), command);
+            applier.read(executor.reader(found), command);
             return;
         }
         CommandException tooEarly = refusalOfPrefix(envelope, command, version);
@@ -144,7 +170,12 @@ final class ServiceCommands {
         ServiceMethod method = require(found, envelope, command);
         // Reading the arguments here, and not in the handler, makes the node stop if that fails.
         Object[] arguments = method.readLogged(envelope.call(), version);
-        applier.write((context, same, reply) -> executor.write(method, envelope, arguments, context, reply), command);
+        WriteHandler call = (context, same, reply) -> executor.write(method, envelope, arguments, context, reply);
+        if (method.waits()) {
+            applier.writeOrWait(call, command);
+        } else {
+            applier.write(call, command);
+        }
     }
 
     /** Runs a command that is nested in a wrapper's write. */
@@ -176,8 +207,19 @@ final class ServiceCommands {
                 reason, String.valueOf(CommandException.unknown(whole).getMessage()));
     }
 
-    private ReadHandler reader(ServiceMethod method) {
-        return (context, command, reply) -> executor.read(method, CallEnvelope.of(command), context, reply);
+    /** Returns the write with which the leader tells a service with tables whether its heap is full. */
+    static Command reportOfHeap(boolean isFull) {
+        return isFull ? HEAP_IS_FULL : HEAP_HAS_ROOM;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // An equal command of a client must be refused.
+    static boolean isReportOfHeap(Command command) {
+        return command == HEAP_IS_FULL || command == HEAP_HAS_ROOM;
+    }
+
+    private void setFull(WriteContext context, Command command, Reply reply) {
+        Objects.requireNonNull(executor.tables()).setFull(command.integer(0) != 0);
+        reply.ok();
     }
 
     private ServiceMethod require(@Nullable ServiceMethod found, CallEnvelope envelope, Command whole) {

@@ -129,6 +129,10 @@ final class ServiceInterface {
                 .filter(call -> Objects.requireNonNull(find(call)).since() <= version);
     }
 
+    boolean isRecovery(ServiceMethod method) {
+        return afterRecovery != null && method.name().equals(afterRecovery.name());
+    }
+
     /** Whether a command is the very object that {@link #afterRecovery} has given to the node, which no client can send. */
     @SuppressWarnings("ReferenceEquality") // An equal command of a client must be refused.
     boolean isRecoveryByNode(Command command) {

@@ -9,8 +9,10 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,7 @@ final class ServiceInvocationHandler implements InvocationHandler {
     private final ServiceInterface service;
     private final Client client;
     private final SessionPipeline<Result> pipeline;
+    private final Duration timeout;
     private final CallOptions options;
 
     ServiceInvocationHandler(
@@ -36,17 +39,19 @@ final class ServiceInvocationHandler implements InvocationHandler {
             ServiceInterface service,
             Client client,
             SessionPipeline<Result> pipeline,
+            Duration timeout,
             CallOptions options) {
         this.type = type;
         this.service = service;
         this.client = client;
         this.pipeline = pipeline;
+        this.timeout = timeout;
         this.options = options;
     }
 
     /** Returns the handler of a view, which shares this handler's pipeline. */
     ServiceInvocationHandler with(UnaryOperator<CallOptions> change) {
-        return new ServiceInvocationHandler(type, service, client, pipeline, change.apply(options));
+        return new ServiceInvocationHandler(type, service, client, pipeline, timeout, change.apply(options));
     }
 
     Object newProxy() {
@@ -70,33 +75,50 @@ final class ServiceInvocationHandler implements InvocationHandler {
         Command command = remote.toCommand(arguments);
         ObservedCall observed =
                 observer == null ? null : new ObservedCall(observer.onStart(type, remote.javaName(), remote.isWrite()));
+        if (remote.waits()) {
+            WaitingCall call = new WaitingCall(client, command, options.key(), timeout, observed);
+            return remote.isAsynchronous()
+                    ? cancelling(call.start(), remote, observed)
+                    : execute(remote, call::execute, observed);
+        }
         ServiceCall call = new ServiceCall(client, command, remote.isWrite(), options, observed);
-        return remote.isAsynchronous() ? submit(remote, call) : execute(remote, call);
+        return remote.isAsynchronous()
+                ? convert(remote, pipeline.submit(call), observed)
+                : execute(remote, () -> pipeline.execute(call), observed);
     }
 
-    private @Nullable Object execute(ServiceMethod remote, ServiceCall call) throws Throwable {
+    /** Like {@link #convert}, but the end of the returned future, by a cancellation or a timeout, ends the call. */
+    private static CompletableFuture<@Nullable Object> cancelling(
+            CompletableFuture<Result> call, ServiceMethod remote, @Nullable ObservedCall observed) {
+        CompletableFuture<@Nullable Object> outcome = convert(remote, call, observed);
+        var unused = outcome.whenComplete((value, failure) -> call.cancel(false));
+        return outcome;
+    }
+
+    private static @Nullable Object execute(
+            ServiceMethod remote, Supplier<Result> call, @Nullable ObservedCall observed) throws Throwable {
         Throwable failure = null;
         try {
-            return remote.fromResult(withAdvice(remote, pipeline.execute(call)));
+            return remote.fromResult(withAdvice(remote, call.get()));
         } catch (Throwable e) {
             failure = e;
             throw e;
         } finally {
-            if (call.observed != null) {
-                call.observed.end(failure);
+            if (observed != null) {
+                observed.end(failure);
             }
         }
     }
 
-    private CompletableFuture<@Nullable Object> submit(ServiceMethod remote, ServiceCall call) {
-        CompletableFuture<@Nullable Object> outcome = pipeline.submit(call).<@Nullable Object>thenApply(result -> {
+    private static CompletableFuture<@Nullable Object> convert(
+            ServiceMethod remote, CompletableFuture<Result> call, @Nullable ObservedCall observed) {
+        CompletableFuture<@Nullable Object> outcome = call.<@Nullable Object>thenApply(result -> {
             try {
                 return remote.fromResult(withAdvice(remote, result));
             } catch (Throwable e) {
                 throw new CompletionException(e);
             }
         });
-        ObservedCall observed = call.observed;
         // The caller gets a copy, because a cancelled stage would not run its action.
         return observed == null
                 ? outcome

@@ -45,9 +45,13 @@ abstract class ServiceMachine
     private volatile int versionInUse = Integer.MAX_VALUE;
 
     ServiceMachine(ServiceInterface service, Object implementation) {
+        this(service, implementation, false);
+    }
+
+    ServiceMachine(ServiceInterface service, Object implementation, boolean hasTables) {
         this.service = service;
         this.implementation = implementation;
-        executor = new ServiceExecutor(service, implementation);
+        executor = new ServiceExecutor(service, implementation, hasTables);
         MachineWrappers.requireVisible(this);
         dispatcher = new ServiceCommands(service, executor);
         commands = dispatcher.table().withOwner(this);
@@ -59,6 +63,11 @@ abstract class ServiceMachine
                     .mapToInt(SinceModule::since)
                     .reduce(newest, Math::max);
         }
+        newest = MigrationMethod.of(implementation.getClass()).stream()
+                .mapToInt(MigrationMethod::versionOf)
+                .reduce(newest, Math::max);
+        TableState tables = executor.tables();
+        newest = tables == null ? newest : Math.max(newest, tables.newestVersion());
         versions = new VersionRange(service.oldestVersion(), newest);
     }
 
@@ -97,11 +106,14 @@ abstract class ServiceMachine
     public final String schema() {
         String known = schema;
         if (known == null) {
-            known = ServiceSchema.of(service, implementation.getClass(), versions.newest())
-                    .toJson();
+            known = describe().toJson();
             schema = known;
         }
         return known;
+    }
+
+    final ServiceSchema describe() {
+        return ServiceSchema.of(service, implementation.getClass(), executor.tables(), versions.newest());
     }
 
     @Override
@@ -140,6 +152,7 @@ abstract class ServiceMachine
     @Override
     public final void setVersionInUse(int version, String recordedSchema) {
         versionInUse = version;
+        executor.useVersion(Math.min(version, versions.newest()));
         jsonCodec().ifPresent(codec -> codec.addedFields().setVersionInUse(version, recordedSchema));
     }
 
@@ -156,14 +169,19 @@ abstract class ServiceMachine
     }
 
     @Override
-    public final Optional<ComparableState> comparableState() {
+    public Optional<ComparableState> comparableState() {
         JsonStateCodec codec = jsonCodec().orElse(null);
         if (codec == null) {
             return Optional.of(executor.comparableState());
         }
         return Optional.of(JsonChecksum.capture(checksum -> {
             codec.addTo(checksum);
-            executor.addTo(checksum);
+            TimerStorage.Captured own = executor.capture();
+            try {
+                own.addTo(checksum);
+            } finally {
+                own.discard();
+            }
         }));
     }
 
@@ -179,18 +197,18 @@ abstract class ServiceMachine
 
     @Override
     public final Map<String, Long> memoryByKind() {
-        return Map.of();
+        return executor.memoryByKind();
     }
 
     /** The node does not see the flags of this table behind a wrapper that has its own. */
     @Override
-    public final boolean freesMemory(Command write) {
+    public boolean freesMemory(Command write) {
         CommandSpec spec = commands().spec(CallEnvelope.of(write).call());
         return spec != null && spec.flags().contains("frees_memory");
     }
 
     @Override
-    public final boolean needsMemory(Command write) {
+    public boolean needsMemory(Command write) {
         CallEnvelope envelope = CallEnvelope.of(write);
         CommandSpec spec = commands().spec(envelope.call());
         return (envelope.key() != null && executor.usesKeys())
@@ -234,6 +252,6 @@ abstract class ServiceMachine
 
     @Override
     public final void tickDropped(WriteContext context) {
-        executor.timers().tickDropped(context);
+        executor.tickDropped(context);
     }
 }

@@ -11,7 +11,6 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Read;
-import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Retired;
@@ -48,6 +47,7 @@ final class ServiceMethod {
 
     private final boolean isWrite;
     private final boolean isInternal;
+    private final boolean waits;
     private final boolean isAsynchronous;
     private final boolean isSuspend;
     private final boolean returnsUnit;
@@ -80,6 +80,7 @@ final class ServiceMethod {
         }
         isWrite = method.isAnnotationPresent(Write.class);
         isInternal = isWrite && method.getAnnotation(Write.class).internal();
+        waits = isWrite && method.getAnnotation(Write.class).waits();
         since = SinceModule.since(method);
         retired = method.isAnnotationPresent(Retired.class)
                 ? method.getAnnotation(Retired.class).value()
@@ -197,6 +198,10 @@ final class ServiceMethod {
         return isInternal;
     }
 
+    boolean waits() {
+        return waits;
+    }
+
     int since() {
         return since;
     }
@@ -280,18 +285,12 @@ final class ServiceMethod {
         return "ERR '" + name + "' works once all nodes are upgraded to version " + since;
     }
 
-    /** Runs a call on the implementation; {@code write} is null for a read. */
-    void run(
-            Object implementation,
-            ServiceExecutor executor,
-            ReadContext read,
-            @Nullable WriteContext write,
-            Object[] arguments,
-            Reply reply)
-            throws IOException {
+    /** Runs a call on the implementation. */
+    void run(Object implementation, Invocation call, Object[] arguments, Reply reply) throws IOException {
+        WriteContext write = call.write;
         int version = write == null ? Integer.MAX_VALUE : write.version();
         Object value;
-        CallContext context = CallContext.begin(read, write, executor);
+        CallContext context = CallContext.begin(call);
         try {
             value = isSuspend
                     ? KotlinImplementation.invoke(method, implementation, arguments)
@@ -329,6 +328,9 @@ final class ServiceMethod {
 
     /** Returns the error reply for a declared exception. The node handles other exceptions as those of any command. */
     private RuntimeException toError(Throwable thrown, int version) throws IOException {
+        if (thrown instanceof RefusalException refusal) {
+            return refusal;
+        }
         for (ExceptionCodec exception : exceptions) {
             if (exception.type().isInstance(thrown)) {
                 return new CommandException(exception.encode(thrown, version));

@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * @param events the type and first version of the events; null if the service emits none
  * @param callerSince the version from which writes know their callers; 0 if they do not
  * @param snapshotSince the version from which the implementation is a {@link Snapshottable}; 0 if it is none
+ * @param stored the tables, indexes and fields of a service with tables; null for any other service
+ * @param migrations the version of each {@link Migration}, by its name; null if there is none
  */
 record ServiceSchema(
         int newestVersion,
@@ -40,7 +42,9 @@ record ServiceSchema(
         @Nullable SortedMap<String, Integer> fieldVersions,
         @Nullable Part events,
         int callerSince,
-        int snapshotSince) {
+        int snapshotSince,
+        @Nullable List<Stored> stored,
+        @Nullable SortedMap<String, Integer> migrations) {
     /** The type of a method without a result, and of an enum's constant. */
     static final String NO_TYPE = "void";
 
@@ -76,6 +80,22 @@ record ServiceSchema(
      */
     record Type(Kind kind, String name, List<Part> parts) {}
 
+    /**
+     * A part of the state of a service with tables.
+     *
+     * @param keyType {@link #NO_TYPE} for a field
+     * @param type that of the rows, or of the field
+     * @param retired 0 if it is not retired
+     */
+    record Stored(
+            Stored.Kind kind, String name, String keyType, String type, int since, int retired, boolean isUnique) {
+        enum Kind {
+            TABLE,
+            INDEX,
+            FIELD
+        }
+    }
+
     enum Kind {
         SCALAR,
         ARRAY,
@@ -90,7 +110,7 @@ record ServiceSchema(
         EXCEPTION
     }
 
-    static ServiceSchema of(ServiceInterface service, Class<?> state, int newestVersion) {
+    static ServiceSchema of(ServiceInterface service, Class<?> state, @Nullable TableState tables, int newestVersion) {
         SortedMap<String, String> stateFields = new TreeMap<>();
         SortedMap<String, Integer> fieldVersions = new TreeMap<>();
         int snapshotSince = SnapshottableServiceMachine.since(state);
@@ -103,6 +123,9 @@ record ServiceSchema(
         ServiceEvents events = service.events();
         Part emitted =
                 events == null ? null : new Part("", events.codec().type().toCanonical(), events.since());
+        SortedMap<String, Integer> migrations = new TreeMap<>();
+        MigrationMethod.of(state)
+                .forEach(method -> migrations.put(StoredNames.of(method), MigrationMethod.versionOf(method)));
         ServiceSchema schema = new ServiceSchema(
                 newestVersion,
                 new ArrayList<>(),
@@ -111,7 +134,12 @@ record ServiceSchema(
                 fieldVersions,
                 emitted,
                 service.callerSince(),
-                snapshotSince);
+                snapshotSince,
+                tables == null ? null : new ArrayList<>(),
+                migrations.isEmpty() ? null : migrations);
+        if (tables != null) {
+            schema.addAll(tables.fields());
+        }
         if (events != null) {
             schema.add(events.codec().type());
         }
@@ -120,6 +148,30 @@ record ServiceSchema(
                 .filter(ServiceMethod::isWrite)
                 .forEach(method -> schema.writes.add(method.describeIn(schema)));
         return schema;
+    }
+
+    private void addAll(TableFields fields) {
+        fields.tables().keySet().forEach(field -> add(Stored.Kind.TABLE, field, false));
+        fields.indexes().forEach((field, index) -> add(Stored.Kind.INDEX, field, index.isUnique()));
+        fields.values().forEach(field -> add(Stored.Kind.FIELD, field, false));
+    }
+
+    private void add(Stored.Kind kind, StateField field, boolean isUnique) {
+        boolean isField = kind == Stored.Kind.FIELD;
+        String keyType = isField ? NO_TYPE : add(TableState.keyTypeOf(field));
+        String type = add(isField ? field.type() : field.type().containedTypeOrUnknown(1));
+        Objects.requireNonNull(stored)
+                .add(new Stored(kind, field.name(), keyType, type, field.since(), field.retired(), isUnique));
+    }
+
+    @Nullable
+    Stored findStored(String name) {
+        return stored == null
+                ? null
+                : stored.stream()
+                        .filter(each -> each.name.equals(name))
+                        .findFirst()
+                        .orElse(null);
     }
 
     static ServiceSchema parse(String json) throws JsonProcessingException {
@@ -145,6 +197,9 @@ record ServiceSchema(
             if (events == null && callerSince == 0 && snapshotSince == 0) {
                 json.remove(List.of("events", "callerSince", "snapshotSince"));
             }
+            json.properties()
+                    .removeIf(part -> Set.of("stored", "migrations").contains(part.getKey())
+                            && part.getValue().isNull());
             return ValueCodec.JSON.writeValueAsString(json);
         } catch (JsonProcessingException e) {
             throw new UncheckedIOException(e);

@@ -1,6 +1,7 @@
 package dev.huck.json;
 
 import com.fasterxml.jackson.databind.JavaType;
+import dev.huck.btree.UndoLog;
 import dev.huck.json.TimerQueue.Timer;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -8,7 +9,6 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.StateChecksum;
 import dev.huck.raft.api.WriteContext;
-import dev.huck.raft.api.WriteHandler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
@@ -16,11 +16,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,12 +38,20 @@ final class ServiceTimers {
     static final int DATES_PROTOCOL = 7;
 
     private static final Logger LOG = LoggerFactory.getLogger(ServiceTimers.class);
+    /** Precedes the call of a repeating timer, with the period in nanoseconds. */
+    private static final String EVERY = "huck.every";
+
+    private static final Duration MIN_PERIOD = Duration.ofMillis(1);
+
+    /** A call that was refused, because the cluster is full or migrates, runs again after this time. */
+    private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
+
     private static final Instant END_OF_TIME = Instant.EPOCH.plusNanos(Long.MAX_VALUE);
 
     private final ServiceInterface service;
     private final List<SchemaAware.TimerOutcome> outcomes = new ArrayList<>();
-    private final Map<JavaType, StatePath> hashedPaths = new HashMap<>();
-    private TimerQueue queue = new TimerQueue();
+    private final BooleanSupplier isUnlimited;
+    private TimerQueue queue;
     /** False beside released builds, whose limit makes {@code schedule} throw in the middle of a write. */
     private boolean hasReserve;
 
@@ -53,8 +65,33 @@ final class ServiceTimers {
                 return null;
             });
 
-    ServiceTimers(ServiceInterface service) {
+    /** Runs the call of a timer. */
+    interface Runner {
+        void run(WriteContext context, Timer timer, Reply reply) throws IOException;
+    }
+
+    /** @param isUnlimited tells whether only the memory limits the timers */
+    ServiceTimers(ServiceInterface service, UndoLog undoLog, BooleanSupplier isUnlimited) {
         this.service = service;
+        this.isUnlimited = isUnlimited;
+        queue = new TimerQueue(undoLog);
+    }
+
+    /** Whether the cluster has what 1.0.0 lacks, such as timers for dates. */
+    boolean hasProtocolOfHuck2() {
+        return hasDates;
+    }
+
+    void admitWrite(String method) {
+        if (!isUnlimited.getAsBoolean()) {
+            queue.admitWrite(method);
+        }
+    }
+
+    void admitTimer(String method) {
+        if (!isUnlimited.getAsBoolean()) {
+            queue.admitTimer(method);
+        }
     }
 
     TimerQueue queue() {
@@ -66,15 +103,10 @@ final class ServiceTimers {
         hasDates = inUse >= DATES_PROTOCOL;
     }
 
-    void afterCall(String method, boolean isTimerCall, int sizeBefore, int bytesBefore) {
-        if (hasReserve) {
+    void afterCall(String method, boolean isTimerCall, int sizeBefore, long bytesBefore) {
+        if (hasReserve && !isUnlimited.getAsBoolean()) {
             queue.refuseIfGrown(method, isTimerCall, sizeBefore, bytesBefore);
         }
-    }
-
-    /** Replaces all timers, with none or with timers that this program has scheduled or checked. */
-    void reset(TimerQueue timers) {
-        queue = timers;
     }
 
     /**
@@ -83,12 +115,12 @@ final class ServiceTimers {
      * @throws IOException if this program could not run one of them
      */
     void restore(TimerQueue saved) throws IOException {
-        for (Iterator<Timer> each = saved.stream().iterator(); each.hasNext(); ) {
+        for (Iterator<Timer> each = saved.view().stream().iterator(); each.hasNext(); ) {
             Timer timer = each.next();
             try {
-                requireWrite(timer.command()).parameters().readPending(timer.command());
+                requireWrite(callOf(timer)).parameters().readPending(callOf(timer));
             } catch (CommandException e) {
-                String name = timer.command().name();
+                String name = callOf(timer).name();
                 throw new IOException(
                         "a pending timer, due at " + Instant.EPOCH.plusNanos(timer.due()) + ", calls '" + name
                                 + "', which this program can't run (" + e.getMessage() + "). If the method was renamed,"
@@ -110,40 +142,97 @@ final class ServiceTimers {
     }
 
     <T> long schedule(WriteContext context, Class<T> type, Duration delay, ScheduledCall<T> call) {
-        return schedule(context, type, delay, false, call);
+        return schedule(context, delay, false, record(context, type, delay, call));
     }
 
     <T> long schedule(WriteContext context, Class<T> type, Instant date, ScheduledCall<T> call) {
         Duration delay = Duration.between(hasDates ? context.wallTime() : context.now(), date);
-        return schedule(context, type, delay, hasDates && !delay.isNegative(), call);
+        return schedule(context, delay, hasDates && !delay.isNegative(), record(context, type, delay, call));
     }
 
-    private <T> long schedule(
-            WriteContext context, Class<T> type, Duration delay, boolean isDate, ScheduledCall<T> call) {
-        Instant now = context.now();
-        if (delay.compareTo(Duration.between(now, END_OF_TIME)) >= 0) {
+    <T> long scheduleRepeating(WriteContext context, Class<T> type, Duration period, ScheduledCall<T> call) {
+        if (period.compareTo(MIN_PERIOD) < 0) {
+            throw new IllegalArgumentException("a timer's period must be at least a millisecond, not " + period);
+        } else if (!hasDates) {
+            throw new CommandException("ERR timers can repeat once all members speak peer protocol " + DATES_PROTOCOL);
+        }
+        Command command = record(context, type, period, call);
+        return schedule(context, period, false, CallEnvelope.prefix(EVERY, period.toNanos(), command));
+    }
+
+    private <T> Command record(WriteContext context, Class<T> type, Duration delay, ScheduledCall<T> call) {
+        if (delay.compareTo(Duration.between(context.now(), END_OF_TIME)) >= 0) {
             throw new CommandException("ERR a timer must be due before " + END_OF_TIME);
         }
         Command command = CallRecorder.record(service, type, call);
         requireWrite(command).checkScheduled(command, context.version());
+        return command;
+    }
+
+    private long schedule(WriteContext context, Duration delay, boolean isDate, Command command) {
         // No timer is due before the present, so one that schedules itself again can't keep the others waiting.
         long due = context.nanos() - (isDate ? context.leadNanos() : 0) + (delay.isNegative() ? 0 : delay.toNanos());
+        if (isUnlimited.getAsBoolean()) {
+            return queue.addWithoutLimit(due, isDate, command);
+        }
         return hasReserve ? queue.addUsingReserve(due, isDate, command) : queue.add(due, command);
+    }
+
+    static Command callOf(Timer timer) {
+        return periodOf(timer) == 0 ? timer.command() : timer.command().carried(1);
+    }
+
+    /** Returns nanoseconds; 0 for a timer that runs once. */
+    private static long periodOf(Timer timer) {
+        return timer.command().name().equals(EVERY) ? timer.command().integer(0) : 0;
+    }
+
+    /** A repeating timer is due again before its call runs, so that the call can cancel it. Periods that have passed meanwhile are skipped. */
+    private void removeOrRepeat(Timer timer, long now) {
+        long period = periodOf(timer);
+        if (period == 0 || period > Long.MAX_VALUE - now) {
+            queue.remove(timer.id());
+        } else {
+            queue.put(new Timer(timer.id(), now + period - (now - timer.due()) % period, false, timer.command()));
+        }
+    }
+
+    /** Estimates the memory that a timer had before its call began. */
+    long bytesFreedBy(Timer timer) {
+        return periodOf(timer) == 0
+                ? (long) TimerQueue.MAX_OVERHEAD_BYTES + timer.command().encodedLength()
+                : 0;
+    }
+
+    Stream<CallContext.Timer> list(TimerQueue.View timers, long leadNanos) {
+        return timers.stream().map(timer -> {
+            Command call = callOf(timer);
+            ServiceMethod method = requireWrite(call);
+            return new CallContext.Timer(
+                    timer.id(),
+                    Instant.EPOCH.plusNanos(timer.due() - (timer.isDate() ? 0 : leadNanos)),
+                    Optional.of(Duration.ofNanos(periodOf(timer))).filter(period -> !period.isZero()),
+                    method.javaName(),
+                    Collections.unmodifiableList(
+                            Arrays.asList(method.parameters().readPending(call))));
+        });
     }
 
     boolean cancel(long id) {
         return queue.remove(id);
     }
 
-    /** Adds the pending timers to a checksum. The part's name is not that of any field. */
-    void addTo(StateChecksum checksum) throws IOException {
+    /** Adds captured timers to a checksum, on any thread. The part's name is not that of any field. */
+    static void addTo(StateChecksum checksum, TimerQueue.Captured timers, ServiceInterface service) throws IOException {
+        Map<JavaType, StatePath> hashedPaths = new HashMap<>();
         StateChecksum.Part part = checksum.part("pending timers");
-        part.add(Hashes.of(queue.lastId(), queue.singleTimerTicks()));
-        for (Iterator<Timer> each = queue.stream().iterator(); each.hasNext(); ) {
+        part.add(Hashes.of(timers.lastId(), timers.singleTimerTicks()));
+        for (Iterator<Timer> each = timers.stream().iterator(); each.hasNext(); ) {
             Timer timer = each.next();
-            ServiceMethod method = Objects.requireNonNull(service.find(timer.command()));
-            long call = Hashes.of(Hashes.of(method.name()), method.parameters().hash(timer.command(), hashedPaths));
-            part.add(Hashes.of(Hashes.of(timer.isDate() ? -timer.id() : timer.id(), timer.due()), call));
+            ServiceMethod method = Objects.requireNonNull(service.find(callOf(timer)));
+            long call = Hashes.of(Hashes.of(method.name()), method.parameters().hash(callOf(timer), hashedPaths));
+            part.add(Hashes.of(
+                    Hashes.of(timer.isDate() ? -timer.id() : timer.id(), timer.due()), call + periodOf(timer)));
         }
     }
 
@@ -153,7 +242,7 @@ final class ServiceTimers {
     }
 
     /** Runs timers that are due. The timers that those schedule wait for a later tick. */
-    void tick(WriteContext context, WriteHandler methods) throws IOException {
+    void tick(WriteContext context, Runner methods) throws IOException {
         outcomes.clear();
         int limit = MAX_TIMERS_PER_TICK;
         if (queue.singleTimerTicks() > 0) {
@@ -166,9 +255,9 @@ final class ServiceTimers {
             if (timer == null || !isDue(timer, context) || timer.id() > lastId) {
                 return;
             }
-            queue.remove(timer.id());
+            removeOrRepeat(timer, context.nanos());
             String error = run(timer, context, methods);
-            outcomes.add(new SchemaAware.TimerOutcome(timer.command(), error, error == null ? resultHash : 0));
+            outcomes.add(new SchemaAware.TimerOutcome(callOf(timer), error, error == null ? resultHash : 0));
         }
     }
 
@@ -184,12 +273,17 @@ final class ServiceTimers {
     }
 
     /** Returns the call's error; null if it has none. */
-    private @Nullable String run(Timer timer, WriteContext context, WriteHandler methods) throws IOException {
+    private @Nullable String run(Timer timer, WriteContext context, Runner methods) throws IOException {
         try {
-            methods.run(context, timer.command(), hashingReply);
+            methods.run(context, timer, hashingReply);
             return null;
         } catch (UncheckedIOException e) {
             throw e; // This node has failed. It rebuilds its state, which then has the timer again.
+        } catch (RefusalException e) {
+            if (periodOf(timer) == 0) {
+                queue.put(new Timer(timer.id(), context.nanos() + RETRY_NANOS, false, timer.command()));
+            }
+            return e.getMessage();
         } catch (CommandException e) {
             LOG.warn("{} has failed, and is not repeated: {}", describe(timer, context), e.getMessage());
             return String.valueOf(e.getMessage());
@@ -204,7 +298,7 @@ final class ServiceTimers {
      * timers, each of them first gets a tick of its own.
      */
     void tickDropped(WriteContext context) {
-        long suspects = queue.stream()
+        long suspects = queue.view().stream()
                 .filter(timer -> isDue(timer, context))
                 .limit(queue.singleTimerTicks() > 0 ? 1 : MAX_TIMERS_PER_TICK)
                 .count();
@@ -219,6 +313,6 @@ final class ServiceTimers {
     }
 
     private static String describe(Timer timer, WriteContext context) {
-        return "the call of '" + timer.command().name() + "' by timer " + timer.id() + " at index " + context.index();
+        return "the call of '" + callOf(timer).name() + "' by timer " + timer.id() + " at index " + context.index();
     }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** A typed service whose implementation writes its own snapshots, from the version of its {@code snapshot} method on. */
 final class SnapshottableServiceMachine extends ServiceMachine {
     /** Precedes the implementation's data, where a snapshot in JSON has its length. */
-    private static final int MARKER = 0xFE68756B;
+    static final int MARKER = 0xFE68756B;
 
     private final Snapshottable state;
     private final int since;
@@ -63,7 +63,7 @@ final class SnapshottableServiceMachine extends ServiceMachine {
 
     @Override
     public void restore(DataInput in) throws IOException {
-        DataInput data = executor.restore(TimerStorage.split(in));
+        DataInput data = executor.restore(in);
         int first = data.readInt();
         if (first == MARKER) {
             state.restore(data);

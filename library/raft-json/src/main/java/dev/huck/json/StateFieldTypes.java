@@ -21,6 +21,7 @@ final class StateFieldTypes {
     private final SortedMap<String, Field> fields = new TreeMap<>();
     private final Set<Class<?>> enclosing = new HashSet<>();
     private int visited;
+    private boolean hasTables;
 
     private StateFieldTypes() {}
 
@@ -40,6 +41,10 @@ final class StateFieldTypes {
         return fields;
     }
 
+    boolean hasTables() {
+        return hasTables;
+    }
+
     /** Whether a field may change from one type to the other. */
     static boolean keepsValues(String before, String now) {
         return before.equals(now) || (WIDENING.contains(before) && WIDENING.indexOf(before) < WIDENING.indexOf(now));
@@ -47,7 +52,8 @@ final class StateFieldTypes {
 
     private void add(String path, JavaType type) {
         Class<?> raw = type.getRawClass();
-        if (++visited > MAX_PATHS || raw.isEnum()) {
+        hasTables |= TableFields.isTableOrIndex(raw);
+        if (++visited > MAX_PATHS || raw.isEnum() || raw == Index.class) {
             return;
         }
         if (type.getKeyType() != null

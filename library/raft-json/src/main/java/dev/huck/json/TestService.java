@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Arguments, results and events are encoded as in a cluster, but an undeclared exception reaches the test unchanged. The
- * service runs in its newest version, with the same random numbers in every run. Not thread-safe.
+ * service runs in its newest version, with the same random numbers in every run. A call never
+ * {@linkplain CallContext#waitForChange waits}, and so returns what it would at its timeout. Not thread-safe.
  *
  * @param <T> the service's interface
  */
@@ -52,6 +53,17 @@ public final class TestService<T> {
         machine.setPeerProtocol(ServiceTimers.DATES_PROTOCOL);
         service = ServiceInterface.of(type);
         nanos = Duration.between(Instant.EPOCH, start).toNanos();
+        machine.setVersionInUse(machine.versions().newest(), "");
+        migrate();
+    }
+
+    private void migrate() {
+        while (machine.executor.migrations().nextTick(false) == 0) {
+            tick();
+        }
+        if (machine.executor.migrations().countFailed() > 0) {
+            throw new AssertionError("a migration has failed on the initial state: see the log");
+        }
     }
 
     /**
@@ -196,7 +208,7 @@ public final class TestService<T> {
     private @Nullable Object call(String user, ServiceMethod method, Command command) throws Throwable {
         method.check(command);
         index += method.isWrite() ? 1 : 0;
-        CallEnvelope envelope = new CallEnvelope(service.callerSince() == 0 ? null : user, null, command);
+        CallEnvelope envelope = new CallEnvelope(service.callerSince() == 0 ? null : user, null, 0, command);
         StoredReply reply = new StoredReply();
         try {
             machine.commands().run(context, envelope.toCommand(), reply);
@@ -235,6 +247,17 @@ public final class TestService<T> {
         @Override
         public RandomGenerator random() {
             return random;
+        }
+
+        @Override
+        public Runnable savepoint() {
+            int count = events.size();
+            return () -> events.subList(count, events.size()).clear();
+        }
+
+        @Override
+        public boolean isAwaited(byte[] topic) {
+            return false;
         }
 
         @Override

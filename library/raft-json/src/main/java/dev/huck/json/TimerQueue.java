@@ -1,18 +1,20 @@
 package dev.huck.json;
 
+import dev.huck.btree.CopyOnWriteBTree;
+import dev.huck.btree.ReadableBTree;
+import dev.huck.btree.UndoLog;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.TimeCorrection;
 import java.io.DataInput;
+import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -20,14 +22,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated state of a service's timers: the pending calls, in order of time and then id. The timers for dates have an order
- * of their own, because they follow the time of day.
+ * of their own, because they follow the time of day. In the tree, a timer's kind, time and id lead to its command, and its id to that key.
  *
  * <p>The encoded form is: the length of the rest (4 bytes), the last id (8), {@link #singleTimerTicks} (4), and for each
  * timer its id (8; negated for a date), its time (8) and its command as in a log entry. While methods are refused, {@link #REFUSED_METHODS}, their
- * number (4) and their names come first.
+ * number (4) and their names come first. Beyond the limits, {@link #COUNTED} and the number of timers (4) take the place of the length,
+ * and each command has its length (4) in front.
  */
 final class TimerQueue {
-    // The limits decide the outcome of logged writes, so changing them would change a replay.
+    // The limits of a service without tables. They decide the outcome of logged writes, so changing them would change a
+    // replay.
     static final int MAX_TIMERS = 250_000;
     static final int MAX_COMMAND_BYTES = 32 << 20;
 
@@ -35,14 +39,25 @@ final class TimerQueue {
     private static final double TIMER_CALL_FACTOR = 1.5;
     /** Running calls may exceed the limits up to this factor. */
     private static final int RESERVE_FACTOR = 2;
-    /** Older builds refuse this value as a length. */
+
+    /** What {@link #estimatedBytes} counts for a timer at most, beside its command. */
+    static final int MAX_OVERHEAD_BYTES = 80;
+
     private static final int REFUSED_METHODS = -1;
+    private static final int COUNTED = -4;
 
     /** Precedes a refused method's name if timers may not call the method either. No command has a space in its name. */
     private static final String FOR_TIMERS = "timer ";
 
     private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES;
     private static final int TIMER_BYTES = 2 * Long.BYTES;
+    private static final int MAX_LENGTH =
+            HEADER_BYTES + RESERVE_FACTOR * (TIMER_BYTES * MAX_TIMERS + MAX_COMMAND_BYTES);
+
+    // The first bytes of the tree's keys.
+    private static final byte[] DELAYS = {0};
+    private static final byte[] DATES = {1};
+    private static final byte[] IDS = {2};
 
     /**
      * A pending call.
@@ -55,32 +70,91 @@ final class TimerQueue {
         long dueWith(long leadNanos) {
             return isDate ? Math.min(due, Long.MAX_VALUE - leadNanos) + leadNanos : due;
         }
+
+        private static Timer of(ReadableBTree.Entry entry) {
+            ByteReader key = new ByteReader(entry.key());
+            boolean isDate = key.readByte() == DATES[0];
+            long due = key.readLong();
+            return new Timer(key.readLong(), due, isDate, Command.decode(ByteBuffer.wrap(entry.value())));
+        }
     }
 
-    private final NavigableSet<Timer> delays = new TreeSet<>(order(0));
-    private final NavigableSet<Timer> dates = new TreeSet<>(order(0));
-    private final Map<Long, Timer> byId = new HashMap<>();
+    /** The pending timers, live or captured. */
+    record View(ReadableBTree tree) {
+        /** Returns the timers with a delay and then those for a date, each kind in order. */
+        Stream<Timer> stream() {
+            return tree.stream(DELAYS, IDS).map(Timer::of);
+        }
+    }
+
+    /** The queue at one log index, which any thread may read until it is released. */
+    record Captured(
+            CopyOnWriteBTree.CapturedView tree,
+            long lastId,
+            int singleTimerTicks,
+            long commandBytes,
+            List<String> refusedMethods) {
+        Stream<Timer> stream() {
+            return new View(tree).stream();
+        }
+
+        void writeTo(DataOutput out) throws IOException {
+            if (!refusedMethods.isEmpty()) {
+                out.writeInt(REFUSED_METHODS);
+                out.writeInt(refusedMethods.size());
+                for (String name : refusedMethods) {
+                    out.writeUTF(name);
+                }
+            }
+            long count = tree.size() / 2;
+            long length = HEADER_BYTES + TIMER_BYTES * count + commandBytes;
+            boolean isCounted = length > MAX_LENGTH;
+            if (isCounted) {
+                out.writeInt(COUNTED);
+            }
+            out.writeInt((int) (isCounted ? count : length));
+            out.writeLong(lastId);
+            out.writeInt(singleTimerTicks);
+            for (var each = tree.iterator(DELAYS, IDS, false); each.hasNext(); ) {
+                ReadableBTree.Entry entry = each.next();
+                Timer timer = Timer.of(entry);
+                out.writeLong(timer.isDate ? -timer.id : timer.id);
+                out.writeLong(timer.due);
+                if (isCounted) {
+                    out.writeInt(entry.value().length);
+                }
+                out.write(entry.value());
+            }
+        }
+    }
+
+    private final UndoLog undoLog;
+    private final CopyOnWriteBTree tree;
+    private final View view;
+
     /** The methods that have filled the queue, or added to the full queue. Empty while the queue has room. */
     private final SortedSet<String> refusedMethods = new TreeSet<>();
 
     private long lastId;
     private int singleTimerTicks;
-    private int commandBytes;
+    private long commandBytes;
 
-    /** The encoded form, until the next change. It is never modified, so commits and snapshots share it. */
-    private byte @Nullable [] encoded;
-
-    /** Whether a timer was ever added. The queue must be saved from then on, so that no id is issued twice. */
-    boolean isUsed() {
-        return lastId > 0;
+    TimerQueue(UndoLog undoLog) {
+        this.undoLog = undoLog;
+        tree = new CopyOnWriteBTree(undoLog);
+        view = new View(tree);
     }
 
     int size() {
-        return byId.size();
+        return (int) (tree.size() / 2);
     }
 
-    int commandBytes() {
+    long commandBytes() {
         return commandBytes;
+    }
+
+    long estimatedBytes() {
+        return tree.estimatedBytes();
     }
 
     long lastId() {
@@ -94,49 +168,61 @@ final class TimerQueue {
 
     void singleTimerTicks(int ticks) {
         singleTimerTicks = ticks;
-        encoded = null;
-    }
-
-    private static Comparator<Timer> order(long leadNanos) {
-        return Comparator.comparingLong((Timer timer) -> timer.dueWith(leadNanos))
-                .thenComparingLong(Timer::id);
     }
 
     /** Returns the timer that is due first, given the lead of replicated time. */
     @Nullable
     Timer first(long leadNanos) {
-        Timer delay = delays.isEmpty() ? null : delays.first();
-        Timer date = dates.isEmpty() ? null : dates.first();
-        return date == null || (delay != null && order(leadNanos).compare(delay, date) < 0) ? delay : date;
+        if (tree.size() == 0) {
+            return null;
+        }
+        Timer delay = first(DELAYS, DATES);
+        Timer date = first(DATES, IDS);
+        Comparator<Timer> order = Comparator.comparingLong((Timer timer) -> timer.dueWith(leadNanos))
+                .thenComparingLong(Timer::id);
+        return date == null || (delay != null && order.compare(delay, date) < 0) ? delay : date;
     }
 
-    /** Returns the timers in the same order on every node. */
-    Stream<Timer> stream() {
-        return Stream.concat(delays.stream(), dates.stream());
+    private @Nullable Timer first(byte[] from, byte[] to) {
+        Iterator<ReadableBTree.Entry> entries = tree.iterator(from, to, false);
+        return entries.hasNext() ? Timer.of(entries.next()) : null;
+    }
+
+    View view() {
+        return view;
+    }
+
+    /** Captures the timers, and adds what must be released. */
+    View capture(List<CopyOnWriteBTree.CapturedView> views) {
+        CopyOnWriteBTree.CapturedView captured = tree.capture();
+        views.add(captured);
+        return new View(captured);
+    }
+
+    Captured capture() {
+        return new Captured(tree.capture(), lastId, singleTimerTicks, commandBytes, List.copyOf(refusedMethods));
     }
 
     /** Lets no delay count a jump of the time. */
     void moveDelays(TimeCorrection correction) {
-        List<Timer> before = List.copyOf(delays);
-        delays.clear();
-        for (Timer timer : before) {
-            commandBytes -= timer.command().encodedLength();
-            put(new Timer(timer.id(), correction.move(timer.due()), false, timer.command()));
-        }
+        CopyOnWriteBTree.CapturedView before = tree.capture();
+        before.stream(DELAYS, DATES)
+                .map(Timer::of)
+                .forEach(timer -> put(new Timer(timer.id, correction.move(timer.due), false, timer.command)));
+        before.release();
     }
 
     /**
-     * Adds a timer as released builds do, and returns its id.
+     * Adds a timer as the builds before 1.0.0 did, and returns its id.
      *
      * @throws CommandException if the queue is full
      */
     long add(long due, Command command) {
-        if (byId.size() >= MAX_TIMERS || command.encodedLength() > MAX_COMMAND_BYTES - commandBytes) {
+        if (size() >= MAX_TIMERS || command.encodedLength() > MAX_COMMAND_BYTES - commandBytes) {
             throw new CommandException("ERR a service can have at most " + MAX_TIMERS + " pending timers, with "
                     + (MAX_COMMAND_BYTES >> 20) + " MiB of arguments: cancel timers, or let one timer do more work");
         }
-        put(new Timer(++lastId, due, false, command));
-        return lastId;
+        return addWithoutLimit(due, false, command);
     }
 
     /** Adds a timer even if the queue is full, so that the running call can finish. Returns the timer's id. */
@@ -147,8 +233,12 @@ final class TimerQueue {
             throw new AssertionError(
                     "a call has scheduled timers beyond " + RESERVE_FACTOR + " times the limit of " + limits());
         }
-        put(new Timer(++lastId, due, isDate, command));
-        return lastId;
+        return addWithoutLimit(due, isDate, command);
+    }
+
+    long addWithoutLimit(long due, boolean isDate, Command command) {
+        put(new Timer(lastId + 1, due, isDate, command));
+        return ++lastId;
     }
 
     private static String limits() {
@@ -163,14 +253,13 @@ final class TimerQueue {
      * Refuses a method from now on, if its call has enlarged the queue up to a limit or beyond. Only a timer's call can get the
      * method refused for timers, because a method with which clients start a timer may be that which the timer repeats.
      */
-    void refuseIfGrown(String method, boolean isTimerCall, int sizeBefore, int bytesBefore) {
+    void refuseIfGrown(String method, boolean isTimerCall, int sizeBefore, long bytesBefore) {
         if ((size() >= MAX_TIMERS && size() > sizeBefore)
                 || (commandBytes >= MAX_COMMAND_BYTES && commandBytes > bytesBefore)) {
             refusedMethods.add(method);
             if (isTimerCall) {
                 refusedMethods.add(FOR_TIMERS + method);
             }
-            encoded = null;
         }
     }
 
@@ -190,85 +279,85 @@ final class TimerQueue {
         }
     }
 
-    private void put(Timer timer) {
-        (timer.isDate() ? dates : delays).add(timer);
-        byId.put(timer.id(), timer);
-        commandBytes += timer.command().encodedLength();
-        encoded = null;
+    private static byte[] keyOfId(long id) {
+        return new ByteWriter().write(IDS).writeLong(id).toByteArray();
+    }
+
+    private void beforeChange() {
+        long idBefore = lastId;
+        long bytesBefore = commandBytes;
+        undoLog.onRollBack(
+                () -> {
+                    lastId = idBefore;
+                    commandBytes = bytesBefore;
+                },
+                0);
+    }
+
+    /** Adds a timer, or replaces the one with its id. */
+    void put(Timer timer) {
+        beforeChange();
+        byte[] key = new ByteWriter()
+                .write(timer.isDate ? DATES : DELAYS)
+                .writeLong(timer.due)
+                .writeLong(timer.id)
+                .toByteArray();
+        removeCommand(tree.getAndPut(keyOfId(timer.id), key));
+        ByteBuffer command = ByteBuffer.allocate(timer.command.encodedLength());
+        timer.command.encode(command);
+        tree.getAndPut(key, command.array());
+        commandBytes += command.capacity();
+    }
+
+    private void removeCommand(byte @Nullable [] key) {
+        if (key != null) {
+            commandBytes -= Objects.requireNonNull(tree.remove(key)).length;
+        }
     }
 
     /** Returns false if no such timer is pending. */
     boolean remove(long id) {
-        Timer timer = byId.remove(id);
-        if (timer == null) {
-            return false;
-        }
-        (timer.isDate() ? dates : delays).remove(timer);
-        commandBytes -= timer.command().encodedLength();
-        if (!hasReached(1)) {
+        beforeChange();
+        byte[] key = tree.remove(keyOfId(id));
+        removeCommand(key);
+        if (key != null && !hasReached(1)) {
             refusedMethods.clear();
         }
-        encoded = null;
-        return true;
+        return key != null;
     }
 
-    /** Returns the encoded form, which the caller must not modify. */
-    byte[] encode() {
-        if (encoded == null) {
-            int length = HEADER_BYTES + TIMER_BYTES * byId.size() + commandBytes;
-            byte[] refused = encodeRefusedMethods();
-            ByteBuffer out =
-                    ByteBuffer.allocate(refused.length + Integer.BYTES + length).put(refused);
-            out.putInt(length).putLong(lastId).putInt(singleTimerTicks);
-            stream().forEachOrdered(timer -> timer.command()
-                    .encode(out.putLong(timer.isDate() ? -timer.id() : timer.id())
-                            .putLong(timer.due())));
-            encoded = out.array();
-        }
-        return encoded;
-    }
-
-    private byte[] encodeRefusedMethods() {
-        if (refusedMethods.isEmpty()) {
-            return new byte[0];
-        }
-        ByteBuffer out = ByteBuffer.allocate(2 * Integer.BYTES
-                + refusedMethods.stream()
-                        .mapToInt(name -> Short.BYTES + name.length())
-                        .sum());
-        out.putInt(REFUSED_METHODS).putInt(refusedMethods.size());
-        refusedMethods.forEach(
-                name -> out.putShort((short) name.length()).put(name.getBytes(StandardCharsets.US_ASCII)));
-        return out.array();
-    }
-
-    /** Reads the encoded form, whose first four bytes the caller has read. */
-    static TimerQueue read(int first, DataInput in) throws IOException {
-        TimerQueue queue = new TimerQueue();
+    /** Fills this empty queue from the encoded form, whose first four bytes the caller has read. */
+    void read(int first, DataInput in) throws IOException {
         int length = first;
         if (first == REFUSED_METHODS) {
             for (int left = in.readInt(); left > 0; left--) {
-                queue.refusedMethods.add(in.readUTF());
+                refusedMethods.add(in.readUTF());
             }
             length = in.readInt();
         }
-        if (length < HEADER_BYTES
-                || length > HEADER_BYTES + RESERVE_FACTOR * (TIMER_BYTES * MAX_TIMERS + MAX_COMMAND_BYTES)) {
+        if (length != COUNTED && (length < HEADER_BYTES || length > MAX_LENGTH)) {
             throw new IOException("the saved timers are damaged: their length is " + length);
         }
-        byte[] bytes = new byte[length];
-        in.readFully(bytes);
-        ByteBuffer content = ByteBuffer.wrap(bytes);
-        queue.lastId = content.getLong();
-        queue.singleTimerTicks = content.getInt();
+        int count = length == COUNTED ? in.readInt() : 0;
+        lastId = in.readLong();
+        singleTimerTicks = in.readInt();
         try {
-            while (content.hasRemaining()) {
-                long id = content.getLong();
-                queue.put(new Timer(Math.abs(id), content.getLong(), id < 0, Command.decode(content)));
+            for (; count > 0; count--) {
+                putSaved(
+                        in.readLong(),
+                        in.readLong(),
+                        ByteBuffer.wrap(JsonMachine.readGrowing(in, new byte[0], in.readInt())));
+            }
+            ByteBuffer rest = ByteBuffer.wrap(JsonMachine.readGrowing(in, new byte[0], length - HEADER_BYTES));
+            while (rest.hasRemaining()) {
+                putSaved(rest.getLong(), rest.getLong(), rest);
             }
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             throw new IOException("the saved timers are damaged", e);
         }
-        return queue;
+    }
+
+    private void putSaved(long signedId, long due, ByteBuffer command) {
+        put(new Timer(Math.abs(signedId), due, signedId < 0, Command.decode(command)));
     }
 }

@@ -1,7 +1,10 @@
 package dev.huck.json;
 
+import dev.huck.btree.UndoLog;
 import dev.huck.raft.api.CommitPoint;
+import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.StateChecksum;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
@@ -15,12 +18,11 @@ import java.io.PushbackInputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Saves timers and idempotency keys in front of a snapshot's data, and in front of the engine's state in a commit point. Nothing is added
- * for a service that has no keys, and has never had a timer.
+ * Saves timers, idempotency keys and migrations in front of a snapshot's data, and in front of the engine's state in a commit point. Nothing is added
+ * for a service that has no keys, and has never had a timer or a migration.
  */
 final class TimerStorage {
     /** It is long, because a store's snapshot may begin with any bytes. As a length of JSON, it is negative. */
@@ -28,53 +30,70 @@ final class TimerStorage {
 
     /** Announces keys before the timers. Builds that know only timers refuse this value as their length. */
     private static final int KEYS = -2;
+    /** Announces migrations before the keys. */
+    private static final int MIGRATIONS = -3;
 
     /** The timers and keys, and what they were saved in front of. */
-    record Split<T>(TimerQueue timers, List<IdempotencyKeys.Outcome> keys, T rest) {}
+    record Split<T>(TimerQueue timers, IdempotencyKeys keys, Migrations.Saved migrations, T rest) {
+        static <T> Split<T> empty(UndoLog undoLog, T rest) {
+            return new Split<>(new TimerQueue(undoLog), new IdempotencyKeys(), Migrations.Saved.NONE, rest);
+        }
+    }
 
-    /** The timers and keys at one log index. Immutable. */
-    static final class Captured {
-        static final Captured EMPTY = new Captured(new TimerQueue(), List.of());
-
-        private final byte[] timers;
-        private final List<IdempotencyKeys.Outcome> keys;
-        private final boolean isUsed;
-
-        Captured(TimerQueue timers, List<IdempotencyKeys.Outcome> keys) {
-            this.timers = timers.encode();
-            this.keys = keys;
-            isUsed = timers.isUsed() || !keys.isEmpty();
+    /** The timers, keys and migrations at one log index, which any thread may write or compare. */
+    record Captured(
+            ServiceInterface service,
+            TimerQueue.Captured timers,
+            IdempotencyKeys.Captured keys,
+            Migrations.Saved migrations)
+            implements Snapshot, ComparableState {
+        /** Once a timer was added, the queue must be saved, so that no id is issued twice. */
+        private boolean isUsed() {
+            return timers.lastId() > 0 || !keys.isEmpty() || migrations.version() > 0;
         }
 
-        TimerQueue timers() throws IOException {
-            DataInput in = new DataInputStream(new ByteArrayInputStream(timers));
-            return TimerQueue.read(in.readInt(), in);
-        }
-
-        List<IdempotencyKeys.Outcome> keys() {
-            return keys;
-        }
-
-        private void writeTo(DataOutput out) throws IOException {
+        @Override
+        public void writeTo(DataOutput out) throws IOException {
             out.write(MAGIC);
+            if (migrations.version() > 0) {
+                out.writeInt(MIGRATIONS);
+                migrations.writeTo(out);
+            }
             if (!keys.isEmpty()) {
                 out.writeInt(KEYS);
-                IdempotencyKeys.write(keys, out);
+                keys.writeTo(out);
             }
-            out.write(timers);
+            timers.writeTo(out);
+        }
+
+        @Override
+        public void addTo(StateChecksum checksum) throws IOException {
+            ServiceTimers.addTo(checksum, timers, service);
+            keys.addTo(checksum);
+            migrations.addTo(checksum);
+        }
+
+        @Override
+        public void discard() {
+            timers.tree().release();
+            keys.tree().release();
         }
     }
 
     private TimerStorage() {}
 
-    /** Returns a snapshot that also has the timers and keys. */
+    /** Returns a snapshot that also has the timers and keys, and discards them. */
     static Snapshot addTo(Snapshot data, Captured captured) {
-        if (!captured.isUsed) {
+        if (!captured.isUsed()) {
+            captured.discard();
             return data;
         }
         // The node copies a blocking snapshot into its heap, which may have no room for a copy of the keys.
-        boolean needsCopy = !captured.keys.isEmpty() && data.isBlocking() && !data.isDisabled();
-        return prepend(captured::writeTo, needsCopy ? copy(data) : data);
+        return prepend(captured, captured.keys.isEmpty() ? data : inBackground(data));
+    }
+
+    static Snapshot inBackground(Snapshot data) {
+        return data.isBlocking() && !data.isDisabled() ? copy(data) : data;
     }
 
     /** Returns a copy that another thread can write, or a blocking snapshot that reports why there is none. */
@@ -96,6 +115,7 @@ final class TimerStorage {
     /** Returns a snapshot that writes a header before the data. */
     static Snapshot prepend(Snapshot header, Snapshot data) {
         if (data.isDisabled()) {
+            header.discard();
             return data;
         }
         return new Snapshot() {
@@ -107,6 +127,7 @@ final class TimerStorage {
 
             @Override
             public void discard() {
+                header.discard();
                 data.discard();
             }
 
@@ -118,7 +139,7 @@ final class TimerStorage {
     }
 
     /** Reads the timers of a snapshot, if it has any. */
-    static Split<DataInput> split(DataInput snapshot) throws IOException {
+    static Split<DataInput> split(DataInput snapshot, UndoLog undoLog) throws IOException {
         InputStream in = snapshot instanceof InputStream stream ? stream : asStream(snapshot);
         for (int matched = 0; matched < MAGIC.length; matched++) {
             int next = in.read();
@@ -128,16 +149,23 @@ final class TimerStorage {
                     whole.unread(next);
                 }
                 whole.unread(MAGIC, 0, matched);
-                return new Split<>(new TimerQueue(), List.of(), new DataInputStream(whole));
+                return Split.empty(undoLog, new DataInputStream(whole));
             }
         }
-        return read(snapshot);
+        return read(snapshot, undoLog);
     }
 
-    private static Split<DataInput> read(DataInput in) throws IOException {
-        int first = in.readInt();
-        List<IdempotencyKeys.Outcome> keys = first == KEYS ? IdempotencyKeys.read(in) : List.of();
-        return new Split<>(TimerQueue.read(first == KEYS ? in.readInt() : first, in), keys, in);
+    private static Split<DataInput> read(DataInput in, UndoLog undoLog) throws IOException {
+        int next = in.readInt();
+        Migrations.Saved migrations = Migrations.Saved.NONE;
+        if (next == MIGRATIONS) {
+            migrations = Migrations.Saved.read(in);
+            next = in.readInt();
+        }
+        IdempotencyKeys keys = next == KEYS ? IdempotencyKeys.read(in) : new IdempotencyKeys();
+        TimerQueue timers = new TimerQueue(undoLog);
+        timers.read(next == KEYS ? in.readInt() : next, in);
+        return new Split<>(timers, keys, migrations, in);
     }
 
     @SuppressWarnings("InputStreamSlowMultibyteRead") // DataInput has no read that stops at the end of the input
@@ -159,7 +187,7 @@ final class TimerStorage {
      * engine reports a newer format instead of damage.
      */
     static CommitPoint addTo(CommitPoint point, Captured captured) throws IOException {
-        if (!captured.isUsed) {
+        if (!captured.isUsed()) {
             return point;
         }
         byte[] bytes = encode(point, captured);
@@ -170,8 +198,7 @@ final class TimerStorage {
     /** Leaves room for the checksum. */
     private static byte[] encode(CommitPoint point, Captured captured) throws IOException {
         byte[] nodeState = point.nodeState();
-        ByteArrayOutputStream bytes =
-                new ByteArrayOutputStream(MAGIC.length + captured.timers.length + nodeState.length + Integer.BYTES);
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
         captured.writeTo(out);
         out.write(nodeState);
@@ -180,18 +207,19 @@ final class TimerStorage {
     }
 
     /** Reads the timers of a stored commit point, if it has any. */
-    static Split<CommitPoint> split(CommitPoint stored) throws IOException {
+    static Split<CommitPoint> split(CommitPoint stored, UndoLog undoLog) throws IOException {
         byte[] bytes = stored.nodeState();
         int end = bytes.length - Integer.BYTES;
         if (end < MAGIC.length || !Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
-            return new Split<>(new TimerQueue(), List.of(), stored);
+            return Split.empty(undoLog, stored);
         }
         if (ByteBuffer.wrap(bytes).getInt(end) != checksum(bytes)) {
             throw new IOException("its commit point is damaged");
         }
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes, MAGIC.length, end - MAGIC.length));
-        Split<DataInput> saved = read(in);
-        return new Split<>(saved.timers(), saved.keys(), CommitPoint.of(stored.index(), in.readAllBytes()));
+        Split<DataInput> saved = read(in, undoLog);
+        return new Split<>(
+                saved.timers(), saved.keys(), saved.migrations(), CommitPoint.of(stored.index(), in.readAllBytes()));
     }
 
     private static int checksum(byte[] bytes) {

@@ -299,7 +299,9 @@ class AddedFieldsTest {
                         null,
                         null,
                         0,
-                        0)
+                        0,
+                        null,
+                        null)
                 .toJson();
         assertEquals("", conflicts(ofFourthRelease, new ReleasedWithVersion()));
         for (String recorded : List.of(now.toJson(), ofFourthRelease, "")) {
@@ -324,7 +326,8 @@ class AddedFieldsTest {
         ((SchemaAware) machine)
                 .setVersionInUse(
                         1,
-                        new ServiceSchema(1, old.writes(), old.types(), old.stateFields(), null, null, 0, 0).toJson());
+                        new ServiceSchema(1, old.writes(), old.types(), old.stateFields(), null, null, 0, 0, null, null)
+                                .toJson());
         till.sell("tea");
         New restored = new New();
         restore(Machines.of(Till.class, restored), snapshot(machine));

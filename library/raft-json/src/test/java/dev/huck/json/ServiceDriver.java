@@ -9,6 +9,7 @@ import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Metric;
+import dev.huck.raft.api.ReadHandler;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.StateChecksum;
 import dev.huck.raft.api.WriteHandler;
@@ -57,7 +58,11 @@ final class ServiceDriver extends StandaloneWriteContext {
                     if (method.getName().equals("caller")) {
                         return Caller.NONE;
                     }
-                    ((WriteHandler) given[0]).run(this, (Command) given[1], reply);
+                    if (given[0] instanceof ReadHandler read) {
+                        read.run(this, (Command) given[1], reply);
+                    } else {
+                        ((WriteHandler) given[0]).run(this, (Command) given[1], reply);
+                    }
                     return null;
                 });
         machine.command(applier, Command.of(name, arguments));

@@ -51,4 +51,15 @@ public interface MemoryAccount {
     default Optional<Command> trimHistory(long bytes) {
         return Optional.empty();
     }
+
+    /**
+     * Returns the write that tells all replicas whether the leader's heap is full, for a state machine that then undoes the writes
+     * which add data. Called on the leader's state machine thread.
+     *
+     * @param isFull whether the heap is full now
+     * @return empty if the replicas know that already, and by default
+     */
+    default Optional<Command> reportFullHeap(boolean isFull) {
+        return Optional.empty();
+    }
 }

@@ -2,6 +2,8 @@ package dev.huck.raft.api;
 
 import dev.huck.raft.api.admin.ConfigurationInfo;
 import dev.huck.raft.api.admin.MemberInfo;
+import java.io.DataInput;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -81,6 +83,28 @@ public interface NodeDirectory extends AutoCloseable {
      * @param sink called for each entry, including damaged ones
      */
     void read(long from, long to, Consumer<Entry> sink);
+
+    /**
+     * Reads the data of the state machine in a backup file or a snapshot file, after checking the file.
+     *
+     * @param reader gets what {@link Machine#restore} would
+     * @throws HuckException.StartFailed if this is no such file, or the reader throws an {@link IOException}
+     */
+    default void readState(StateReader reader) {
+        throw new HuckException.StartFailed("ERR only a backup file or a snapshot file has a state to read", null);
+    }
+
+    /** Reads the data of a state machine. */
+    @FunctionalInterface
+    interface StateReader {
+        /**
+         * Reads as much as it needs.
+         *
+         * @param state the data
+         * @throws IOException if the data can't be used
+         */
+        void read(DataInput state) throws IOException;
+    }
 
     /**
      * Plans the same repair that the node does when it starts.

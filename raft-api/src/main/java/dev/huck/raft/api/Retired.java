@@ -12,13 +12,16 @@ import java.lang.annotation.Target;
  *
  * <p>Once all members run this release, the version in use rises and every node takes a snapshot. The next release may
  * then omit the method, if its interface is marked {@link Since} with the same version.
+ *
+ * <p>In a class with tables, this annotation also marks a field, a table or an index that the next release will remove. The
+ * migrations of that version can still read it, and then its data is deleted.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
-@Target(ElementType.METHOD)
+@Target({ElementType.METHOD, ElementType.FIELD})
 public @interface Retired {
     /**
-     * Names the first version without calls of the method.
+     * Names the first version without calls of the method, or without the field.
      *
      * @return the service's next version, so at least 2
      */

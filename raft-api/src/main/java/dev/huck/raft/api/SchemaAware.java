@@ -1,6 +1,7 @@
 package dev.huck.raft.api;
 
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,6 +108,17 @@ public interface SchemaAware {
      */
     default List<TimerOutcome> outcomesOfLastTick() {
         return List.of();
+    }
+
+    /**
+     * Says more exactly where this replica differs from another. Called on the state machine's thread, at most once for a comparison.
+     *
+     * @param own this replica's checksum
+     * @param other another replica's checksum at the same log index, which differs
+     * @return a few words for the log and the health, such as the key of a row; empty by default
+     */
+    default Optional<String> locateDifference(StateChecksum own, StateChecksum other) {
+        return Optional.empty();
     }
 
     /** The most commands of one tick whose outcomes are recorded. */

@@ -161,6 +161,16 @@ public final class StateChecksum {
         }
 
         /**
+         * Adds a number to the part's {@linkplain StateChecksum#values value} as it is, for a state machine that computes with the values of
+         * two checksums. Differences can cancel out, so the number must be a hash already.
+         *
+         * @param number the number
+         */
+        public void addToValue(long number) {
+            sum += number;
+        }
+
+        /**
          * Adds an element.
          *
          * @param element its bytes

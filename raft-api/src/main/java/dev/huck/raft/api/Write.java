@@ -8,7 +8,8 @@ import java.lang.annotation.Target;
 
 /**
  * Marks a method of a {@linkplain Client#as(Class) typed service} that changes the state. The method runs on every
- * node, in log order, so it must be deterministic. An exception does not undo changes: check first, then change.
+ * node, in log order, so it must be deterministic. In a service with tables, an exception undoes all its changes. In any
+ * other service, it undoes none: check first, then change.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -27,4 +28,12 @@ public @interface Write {
      * @return false by default
      */
     boolean internal() default false;
+
+    /**
+     * Lets the method wait for other writes, with {@code CallContext.waitForChange}. Needs a service with tables. A proxy sends such a
+     * call on a connection of its own, so the call delays no other, and has no order among them.
+     *
+     * @return false by default
+     */
+    boolean waits() default false;
 }

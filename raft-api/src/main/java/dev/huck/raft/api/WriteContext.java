@@ -63,7 +63,7 @@ public interface WriteContext extends ReadContext {
      * time when its timeout expires. The command that has been blocked the longest runs first.
      *
      * <p>Change no data before you block; the command's signals and published messages are dropped. When the command
-     * runs again, the topics and the timeout of its first call still apply. A blocked command is dropped when its
+     * runs again, the topics and the timeout of its first call still apply, and further topics are added. A blocked command is dropped when its
      * client disconnects. After a leader change, the client's node sends the blocked command again, with the rest of its
      * timeout, and the command keeps its place in the queue.
      *
@@ -144,10 +144,10 @@ public interface WriteContext extends ReadContext {
     boolean beforeDelivery(Command write);
 
     /**
-     * Returns a task that discards the {@linkplain #signal signals} and {@linkplain #publish(byte[], byte[]) messages} from now on, for
-     * a command that undoes its changes. {@linkplain #emit Events} stay.
+     * Returns a task that discards the {@linkplain #signal signals}, {@linkplain #publish(byte[], byte[]) messages} and
+     * {@linkplain #emit events} from now on, for a command that undoes its changes.
      *
-     * @return a task that can be run until this command ends
+     * @return a task that can be run until this command ends, or takes another savepoint
      */
     Runnable savepoint();
 

@@ -1,10 +1,17 @@
 package dev.huck.example.ledger;
 
 import dev.huck.json.CallContext;
+import dev.huck.json.Table;
 import dev.huck.raft.api.*;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.Emits;
+import dev.huck.raft.api.Read;
+import dev.huck.raft.api.Write;
 import dev.huck.spring.HuckService;
 import java.time.Duration;
 import java.util.*;
+import java.util.Map;
+import java.util.Optional;
 
 @Emits(Ledger.Posting.class)
 interface Ledger {
@@ -35,9 +42,13 @@ interface Ledger {
 
     @HuckService
     class Books implements Ledger {
-        private final Map<String, Long> balances = new TreeMap<>(Map.of("bank", 1_000_000_000_000L));
-        private final Map<Long, Payment> holds = new TreeMap<>();
+        private final Table<String, Long> balances = Table.create();
+        private final Table<Long, Payment> holds = Table.create();
         private long postings;
+
+        Books() {
+            balances.put("bank", 1_000_000_000_000L);
+        }
 
         @Override
         public Posting pay(Payment payment) {

@@ -8,7 +8,9 @@ import dev.huck.raft.api.ShortReads;
 import dev.huck.raft.api.redis.RedisHooks;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.runtime.coverage.CoverageMark;
+import dev.huck.runtime.env.BatchExecutor;
 import dev.huck.runtime.env.NodeEnvironment;
+import dev.huck.runtime.machine.CurrentReadContext;
 import dev.huck.runtime.machine.RecordingApplier;
 import dev.huck.runtime.machine.ReplicatedState;
 import dev.huck.runtime.machine.ReplicatedTimeTickScheduler;
@@ -16,6 +18,7 @@ import dev.huck.runtime.metrics.NodeMetrics;
 import dev.huck.runtime.process.ProcessResources;
 import dev.huck.runtime.pubsub.KeyTracker;
 import dev.huck.runtime.queue.CommandLatencyRecorder;
+import dev.huck.runtime.queue.ConcurrentRead;
 import dev.huck.runtime.queue.QueuedClientCommand;
 import dev.huck.runtime.queue.QueuedClientCommand.OperationState;
 import dev.huck.runtime.queue.QueuedClientCommand.Tracking;
@@ -50,6 +53,11 @@ final class ReadExecutor {
     /** A processor handles about this many cache misses at a time. */
     private static final int PREFETCHED_READS = 16;
 
+    /** The concurrent reads of one connection that start together, and the longest reply of those that are not at the head. */
+    private static final int MAX_STARTED_READS = 64;
+
+    private static final long MAX_EARLY_REPLY_BYTES = 64 << 10;
+
     private static final ShortReads NO_SHORT_READS = read -> false;
     private static final List<String> METRIC_NAMES = List.of("reads_low", "reads_medium", "reads_high");
 
@@ -59,6 +67,7 @@ final class ReadExecutor {
     private final List<Command> prefetched = new ArrayList<>(PREFETCHED_READS);
     private final ConnectionsAwaitingProcessing pending;
     private final ReplicatedState state;
+    private final ConcurrentReads concurrent;
     private final Proposer proposer;
     private final NodeMetrics metrics;
     private final CommandLatencyRecorder times;
@@ -72,6 +81,7 @@ final class ReadExecutor {
 
     ReadExecutor(
             ProcessResources host,
+            BatchExecutor inbox,
             ConnectionsAwaitingProcessing pending,
             ReplicatedState state,
             Proposer proposer,
@@ -79,6 +89,7 @@ final class ReadExecutor {
             ReplicatedTimeTickScheduler tickScheduler,
             KeyTracker keyTracker) {
         this.pending = pending;
+        this.concurrent = new ConcurrentReads(host.environment(), state, inbox, pending);
         this.state = state;
         this.proposer = proposer;
         this.metrics = host.metrics();
@@ -175,8 +186,11 @@ final class ReadExecutor {
             replies.guard().refuse(sink, suspect);
             return true;
         }
-        long needed = Math.max(Math.max(read.index(), read.minIndex()), replies.reads.highestIndexShown());
-        needed = Math.max(needed, state.unverifiedUntil());
+        ConcurrentRead running = read.running();
+        if (running != null) {
+            return running.isFinished() && answerFinished(read, running, sink);
+        }
+        long needed = neededIndex(read);
         String problem = needed > state.index() ? lagError(read, needed) : isStale(read) ? stalenessError(read) : null;
         if (problem != null) {
             if (problem.isEmpty()) {
@@ -187,41 +201,153 @@ final class ReadExecutor {
             replies.guard().refuse(sink, problem);
             return true;
         }
-        int mark = sink.mark();
-        state.readContext().begin(read.consistency() != Consistency.LOW && !read.hasTicked());
-        runRead(read, sink, null);
-        if (state.readContext().usedUnloggedTime() || needsNewerTime(read)) {
-            sink.rewind(mark);
-            read.awaitConfirmation();
-            read.setHasTicked(true); // The tick's time will be later than the read's arrival, so one tick is enough.
-            tickScheduler.afterTick(() -> pending.markReady(
-                    List.of(read), Math.max(read.index(), tickScheduler.lastTickIndex()), read.leaseTerm()));
+        if (isConcurrent(read, null)) {
+            if (!renewLease(read)) {
+                startFrom(read);
+            }
             return false;
         }
-        if (read.consistency() == Consistency.MEDIUM
-                && read.leaseTerm() != 0
-                && !proposer.isLeaseValid(read.leaseTerm())) {
-            // The node may have been paused since the lease was checked, and a new leader may have committed later
-            // writes.
-            CoverageMark.LEASE_EXPIRES_DURING_READ.reach();
+        int mark = sink.mark();
+        beginContext(read);
+        runRead(read, sink, null);
+        if (needsTick(read, state.readContext())) {
             sink.rewind(mark);
-            read.awaitConfirmation();
-            proposer.submit(List.of(read));
+            repeatAfterTick(read);
+            return false;
+        }
+        if (renewLease(read)) {
+            sink.rewind(mark);
             return false;
         }
         state.observer().end(false);
         return true;
     }
 
+    private long neededIndex(QueuedRead read) {
+        long shown = read.replies().reads.highestIndexShown();
+        return Math.max(Math.max(read.index(), read.minIndex()), Math.max(shown, state.unverifiedUntil()));
+    }
+
+    private void beginContext(QueuedRead read) {
+        state.readContext().begin(read.consistency() != Consistency.LOW && !read.hasTicked());
+    }
+
+    private boolean needsTick(QueuedRead read, CurrentReadContext context) {
+        return context.usedUnloggedTime() || (context.askedForTime() && needsNewerTime(read, context));
+    }
+
+    private void repeatAfterTick(QueuedRead read) {
+        read.awaitConfirmation();
+        read.setHasTicked(true); // The tick's time will be later than the read's arrival, so one tick is enough.
+        tickScheduler.afterTick(() -> pending.markReady(
+                List.of(read), Math.max(read.index(), tickScheduler.lastTickIndex()), read.leaseTerm()));
+    }
+
+    /** The node may have been paused since the lease was checked, and a new leader may have committed later writes. */
+    private boolean hasLostLease(QueuedRead read) {
+        return read.consistency() == Consistency.MEDIUM
+                && read.leaseTerm() != 0
+                && !proposer.isLeaseValid(read.leaseTerm());
+    }
+
+    /** Has a read confirmed again if its lease has ended, and returns whether it has. */
+    private boolean renewLease(QueuedRead read) {
+        if (!hasLostLease(read)) {
+            return false;
+        }
+        CoverageMark.LEASE_EXPIRES_DURING_READ.reach();
+        read.awaitConfirmation();
+        proposer.submit(List.of(read));
+        return true;
+    }
+
+    /** Whether a read can run on another thread. The rare cases that need more than a capture stay on this thread. */
+    private boolean isConcurrent(QueuedRead read, @Nullable QueuedClientCommand before) {
+        return read.concurrentHandler() != null
+                && read.epoch() == state.epoch()
+                && read.tracking() != Tracking.CACHEABLE
+                && !state.isSharded()
+                && !maySeeLaterWrite(read, before);
+    }
+
+    /** Starts the read at the head of a queue, and the reads behind it that need not wait. */
+    private void startFrom(QueuedRead head) {
+        start(head, Long.MAX_VALUE);
+        QueuedClientCommand next = head.next();
+        for (int count = 1; count < MAX_STARTED_READS && next instanceof QueuedRead read && isDue(read); count++) {
+            start(read, MAX_EARLY_REPLY_BYTES);
+            next = read.next();
+        }
+    }
+
+    private boolean isDue(QueuedRead read) {
+        return read.state() == OperationState.READY
+                && neededIndex(read) <= state.index()
+                && read.maxStale() < 0
+                && isConcurrent(read, null)
+                && !hasLostLease(read);
+    }
+
+    private void start(QueuedRead read, long maxReplyBytes) {
+        beginContext(read);
+        concurrent.start(read, maxReplyBytes, false);
+    }
+
+    /** Writes the reply of a concurrent read at the head of its queue; returns false if the read has to run again. */
+    private boolean answerFinished(QueuedRead read, ConcurrentRead run, ReplySink sink) {
+        ExactlyOneReplyGuard guard = read.replies().guard();
+        if (run.reply().isTooLong()) {
+            ConcurrentReads.cancelFrom(read);
+            return answer(read.replies(), read, sink);
+        } else if (needsTick(read, (CurrentReadContext) run.context())) {
+            ConcurrentReads.cancelFrom(read);
+            repeatAfterTick(read);
+            return false;
+        }
+        executed[metricOf(read)]++;
+        guard.run(sink, reply -> run.reply().replay(guard), "a read");
+        return true;
+    }
+
+    /**
+     * Like {@link #answerBefore}, for a concurrent read, and returns false for any other. A read that is running starts again, because it
+     * could not be repeated after the write.
+     */
+    boolean startBefore(QueuedClientCommand write, long writeNanos, QueuedRead read) {
+        ConcurrentRead running = read.running();
+        if (running != null && running.precedesWrite()) {
+            return read.state() == OperationState.RUNNING;
+        } else if (running != null) {
+            read.cancelRun();
+        }
+        long maxReplyBytes = read.replies().maxBufferedReplyBytes();
+        if (read.isDecided()
+                || read.isForwarded()
+                || maxReplyBytes == 0
+                || read.minIndex() > state.readContext().index()
+                || !isConcurrent(read, write)) {
+            return false;
+        }
+        executed[metricOf(read)]++;
+        state.readContext().beginBefore(writeNanos);
+        concurrent.start(read, maxReplyBytes, true);
+        return true;
+    }
+
+    void close() {
+        concurrent.close();
+    }
+
     /**
      * Whether the read has seen a replicated time that is too old for it. A low read without a staleness bound never
      * waits, and only starts a tick for later reads.
      */
-    private boolean needsNewerTime(QueuedRead read) {
-        if (!state.readContext().askedForTime() || read.hasTicked()) {
+    private boolean needsNewerTime(QueuedRead read, CurrentReadContext context) {
+        if (read.hasTicked()) {
             return false;
         }
         long lag = tickScheduler.timeLag();
+        lag += lag == 0 ? 0 : state.readContext().appliedNanos() - context.appliedNanos();
         if (lag <= TIME_RESOLUTION_NANOS) {
             return false;
         }

@@ -319,7 +319,7 @@ final class ReplyScheduler {
                 }
                 yield true;
             }
-            case READY ->
+            case READY, RUNNING ->
                 head instanceof QueuedRead read
                         ? reads.answer(replies, read, sink)
                         : answerLocal((QueuedLocalCommand) head, sink);

@@ -120,7 +120,7 @@ final class StateMachineComponents {
         long trackingBytes = env.memoryBudget(options.memoryBudgetBytes()) / 2;
         keyTracker = new KeyTracker(state, this::push, shared.counters()::trackingLimit, () -> shared.counters()
                 .shareOf(trackingBytes));
-        reads = new ReadExecutor(shared.host(), pending, state, proposer, times, tickScheduler, keyTracker);
+        reads = new ReadExecutor(shared.host(), inbox, pending, state, proposer, times, tickScheduler, keyTracker);
         cacheWatchdog = new StaleCacheWatchdog(keyTracker, reads.staleness(), proposer, env::nanoTime, inbox);
         readBarrier = new ReadBarrier(env, thread, reads.staleness(), proposer, timeout);
         feedReader = new FeedReader(state, readBarrier, inbox);

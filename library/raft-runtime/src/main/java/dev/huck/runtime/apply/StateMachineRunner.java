@@ -440,6 +440,7 @@ public final class StateMachineRunner implements RequestOutcomes {
         // Close after the end of the current batch, so that its replies are still sent.
         inbox.execute(() -> parts.thread.execute(() -> parts.persistence.close(() -> {
             parts.thread.close();
+            parts.reads.close();
             parts.persistence.outcomes.close();
             clients.closeInProcess();
             DiskStateKeeper disk = state.disk();

@@ -232,6 +232,9 @@ final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier 
         for (QueuedClientCommand each = replies.queue.head(); each != null && each != write; each = next) {
             next = each.next();
             boolean atHead = replies.queue.head() == each;
+            if (each instanceof QueuedRead read && reads.startBefore(write, writeNanos, read)) {
+                continue;
+            }
             if (each instanceof QueuedRead read && !read.isDecided() && !needsLeaderReply(each, write)) {
                 ReplySink sink = sinkFor(each, atHead);
                 if (sink != null) {

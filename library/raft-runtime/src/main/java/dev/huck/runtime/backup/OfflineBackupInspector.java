@@ -2,7 +2,12 @@ package dev.huck.runtime.backup;
 
 import dev.huck.raft.api.NodeDirectory;
 import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.disk.IoErrors;
+import dev.huck.runtime.env.Disk;
+import dev.huck.runtime.machine.ReplicatedClientState;
+import dev.huck.runtime.snapshot.file.BackupFile;
 import dev.huck.runtime.snapshot.file.SnapshotStore.SnapshotInfo;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -53,5 +58,17 @@ final class OfflineBackupInspector extends BackupInspector {
     @Override
     public void read(long from, long to, Consumer<NodeDirectory.Entry> sink) {
         throw notANodeDirectory();
+    }
+
+    @Override
+    public void readState(NodeDirectory.StateReader reader) {
+        try (Disk.File open = file.open()) {
+            BackupFile.check(open, file.toString()).read(in -> {
+                ReplicatedClientState.read(in);
+                reader.read(in);
+            });
+        } catch (IOException e) {
+            throw IoErrors.startFailed(e);
+        }
     }
 }

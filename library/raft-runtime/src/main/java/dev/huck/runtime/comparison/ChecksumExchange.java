@@ -1,5 +1,6 @@
 package dev.huck.runtime.comparison;
 
+import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.StateChecksum;
 import dev.huck.runtime.env.BatchExecutor;
 import dev.huck.runtime.machine.ReplicatedState;
@@ -48,7 +49,12 @@ final class ChecksumExchange {
     /** Begins a comparison at the entry that was just applied. */
     void begin() {
         StateComparison begun = new StateComparison(
-                channel.self(), state.index(), state.digest().value(), state.configuration(), clock.getAsLong());
+                channel.self(),
+                state.index(),
+                state.digest().value(),
+                state.configuration(),
+                clock.getAsLong(),
+                (own, other) -> SchemaAware.of(state.machine()).locateDifference(own, other));
         current = begun;
         if (!computer.start(checksum -> inbox.execute(() -> onComputed(begun, checksum)))) {
             onComputed(begun, null);

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** One replica's view of the members' checksums at one log index. */
@@ -39,13 +40,26 @@ final class StateComparison {
     /** The other members that may still send a checksum, each with the time until which it is awaited. */
     private final Map<Long, Long> deadlines = new TreeMap<>();
 
+    private final BiFunction<StateChecksum, StateChecksum, Optional<String>> locator;
+
+    /** What the locator has found, by the other member's store id. */
+    private final Map<Long, String> places = new TreeMap<>();
+
     private Progress progress = Progress.COMPUTING;
 
     /**
      * @param digest this replica's digest of entries and results at that index
      * @param configuration the members at that index
+     * @param locator see {@link dev.huck.raft.api.SchemaAware#locateDifference}
      */
-    StateComparison(long self, long index, long digest, Configuration configuration, long now) {
+    StateComparison(
+            long self,
+            long index,
+            long digest,
+            Configuration configuration,
+            long now,
+            BiFunction<StateChecksum, StateChecksum, Optional<String>> locator) {
+        this.locator = locator;
         this.self = self;
         this.index = index;
         this.digest = digest;
@@ -161,7 +175,8 @@ final class StateComparison {
         if (others.isEmpty() || !checksums.containsKey(self)) {
             return null;
         }
-        String part = difference(self, others.iterator().next()).orElseThrow();
+        long other = others.iterator().next();
+        String part = difference(self, other).orElseThrow() + places.computeIfAbsent(other, this::locate);
         return new StateDivergence(index, false, findOutlier(), others, part);
     }
 
@@ -183,6 +198,12 @@ final class StateComparison {
         boolean differsFromAll = outlier != 0
                 && checksums.keySet().stream().noneMatch(other -> other != outlier && agree(outlier, other));
         return differsFromAll ? outlier : 0;
+    }
+
+    private String locate(long other) {
+        return locator.apply(checksums.get(self), checksums.get(other))
+                .map(place -> ", such as at the " + place)
+                .orElse("");
     }
 
     private boolean agree(long one, long other) {

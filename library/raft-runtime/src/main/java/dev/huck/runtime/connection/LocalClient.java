@@ -1,9 +1,9 @@
 package dev.huck.runtime.connection;
 
 import dev.huck.common.DeadlockCheckedFuture;
-import dev.huck.common.FeedReads;
 import dev.huck.common.ForwardingAware;
 import dev.huck.common.PermissionHolder;
+import dev.huck.common.WaitingCommands;
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
@@ -67,7 +67,8 @@ public final class LocalClient implements InternalClient, ForwardingAware, Permi
     private final GroupChannel commands;
 
     private final StateMachineRunner runner;
-    private final FeedReadClients feedReads;
+    private final WaitingClients feedReads;
+    private final WaitingClients waitingCalls;
     /** Whether this client acts for a remote client, which can log in. */
     private final boolean isProxy;
 
@@ -102,7 +103,8 @@ public final class LocalClient implements InternalClient, ForwardingAware, Permi
             @Nullable ConnectionPrincipal principal) {
         this.remote = remote;
         this.runner = runner;
-        this.feedReads = new FeedReadClients(() -> new LocalClient(context, runner));
+        this.feedReads = new WaitingClients(() -> openAnother(false));
+        this.waitingCalls = new WaitingClients(() -> openAnother(true));
         this.isProxy = principal != null;
         this.session = new ClientSession(new InProcessConnection(), context, runner, kind, principal);
         this.commands = session.home();
@@ -132,6 +134,16 @@ public final class LocalClient implements InternalClient, ForwardingAware, Permi
         LocalClient client = new LocalClient(context, runner);
         client.commands.replies().client.fence(term);
         return client;
+    }
+
+    /** A read of the feed works at any node, but a write must keep this client's restrictions. */
+    private LocalClient openAnother(boolean mayWrite) {
+        LocalClient other = new LocalClient(commands.context(), runner).limitedTo(maxCommandBytes);
+        other.commands
+                .replies()
+                .client
+                .fence(mayWrite ? commands.replies().client.fencingTerm() : 0);
+        return other;
     }
 
     /** Makes this client of an application refuse longer commands, as the node's port does, and returns this client. */
@@ -261,8 +273,9 @@ public final class LocalClient implements InternalClient, ForwardingAware, Permi
     }
 
     private <T> CompletionStage<T> submit(Command command, @Nullable ReadOptions options, Function<Answer, T> convert) {
-        if (!isProxy && FeedReads.isBlocking(command) && !closed) {
-            return feedReads.run(selectedGroup(), other -> other.submitInOrder(command, options, convert));
+        if (!isProxy && WaitingCommands.isBlocking(command) && !closed) {
+            WaitingClients others = command.name().equals(WaitingCommands.CALL) ? waitingCalls : feedReads;
+            return others.run(selectedGroup(), other -> other.submitInOrder(command, options, convert));
         }
         return submitInOrder(command, options, convert);
     }
@@ -386,6 +399,7 @@ public final class LocalClient implements InternalClient, ForwardingAware, Permi
         }
         commands.context().connections().unregisterInProcess(this);
         feedReads.close();
+        waitingCalls.close();
         complete(left);
     }
 

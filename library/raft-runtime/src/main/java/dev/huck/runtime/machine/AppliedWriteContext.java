@@ -9,6 +9,7 @@ import dev.huck.runtime.blocking.state.BlockedCommand;
 import dev.huck.runtime.blocking.state.PendingSignals;
 import dev.huck.runtime.entry.CommandPosition;
 import dev.huck.runtime.feed.state.ReplicatedFeed;
+import dev.huck.runtime.feed.state.RetainedEvents;
 import dev.huck.runtime.pubsub.state.PendingMessages;
 import dev.huck.runtime.pubsub.state.PublishedMessage;
 import dev.huck.runtime.pubsub.state.SubscriberCountTable;
@@ -66,6 +67,11 @@ public final class AppliedWriteContext implements RedisWriteContext {
 
     /** The hash of the events that the current command has emitted; 0 if it has emitted none. */
     private long eventsHash;
+
+    /** Whether the current command has taken a savepoint, and what undoes its events since; null if it has emitted none. */
+    private boolean hasSavepoint;
+
+    private @Nullable Runnable undoEvents;
 
     private final PendingSignals signals;
     private final PendingMessages messages;
@@ -133,6 +139,8 @@ public final class AppliedWriteContext implements RedisWriteContext {
         nanos = Math.max(entryStamp + toOrdinal, nanos + 1);
         random = null;
         eventsHash = 0;
+        hasSavepoint = false;
+        undoEvents = null;
     }
 
     /**
@@ -184,6 +192,22 @@ public final class AppliedWriteContext implements RedisWriteContext {
 
     @Override
     public Runnable savepoint() {
+        Runnable discardMessages = markMessages();
+        long earlierHash = eventsHash;
+        hasSavepoint = true;
+        undoEvents = null;
+        return () -> {
+            discardMessages.run();
+            if (undoEvents != null) {
+                undoEvents.run();
+                undoEvents = null;
+                eventsHash = earlierHash;
+            }
+        };
+    }
+
+    /** Returns a task that discards the signals and messages from now on. */
+    Runnable markMessages() {
         int earlierSignals = signals.mark();
         int earlierMessages = messages.mark();
         return () -> {
@@ -200,6 +224,11 @@ public final class AppliedWriteContext implements RedisWriteContext {
     /** Whether the last command has blocked. */
     public boolean isBlocked() {
         return !topics.isEmpty();
+    }
+
+    /** Returns the topics on which the last command has blocked. */
+    List<ByteBuffer> topics() {
+        return topics;
     }
 
     /** Returns the table entry for the last command, which has blocked. */
@@ -327,7 +356,13 @@ public final class AppliedWriteContext implements RedisWriteContext {
 
     @Override
     public long emit(byte[] event) {
-        long position = feed.get().events().append(event.clone(), term, nanos);
+        RetainedEvents events = feed.get().events();
+        if (!hasSavepoint) {
+            events.dropSavepoint();
+        } else if (undoEvents == null) {
+            undoEvents = events.savepoint();
+        }
+        long position = events.append(event.clone(), term, nanos);
         eventsHash = DeterministicHash.mix(DeterministicHash.mix(eventsHash, position), event, 0, event.length);
         return position;
     }

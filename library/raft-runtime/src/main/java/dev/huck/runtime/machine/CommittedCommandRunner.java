@@ -6,6 +6,7 @@ import dev.huck.raft.api.Responder;
 import dev.huck.raft.api.Sharding;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.runtime.blocking.state.BlockedCommand;
+import dev.huck.runtime.blocking.state.BlockedCommandTable;
 import dev.huck.runtime.blocking.state.PendingSignals;
 import dev.huck.runtime.entry.EntryCommandReader;
 import dev.huck.runtime.pubsub.state.PendingMessages;
@@ -149,6 +150,8 @@ public final class CommittedCommandRunner {
         }
         if (!context.isBlocked()) {
             state.blockedCommands().remove(blocked.id());
+        } else if (state.configuration().protocol() >= BlockedCommandTable.ADDED_TOPICS_PROTOCOL) {
+            state.blockedCommands().addTopics(blocked.id(), context.topics());
         }
         return end(blocked.command(), context, guard);
     }

@@ -64,6 +64,18 @@ public final class CurrentReadContext implements RedisReadContext {
         nanos = Math.max(appliedNanos, writeNanos - 1);
     }
 
+    /** Returns a context for the read that has just begun, which another thread may use. Its clocks stand still. */
+    public CurrentReadContext copy() {
+        long leader = leaderTime();
+        long own = leader == 0 ? ownClock.getAsLong() : 0;
+        CurrentReadContext copy = new CurrentReadContext(() -> leader, () -> own);
+        copy.moveTo(index, appliedNanos);
+        copy.setLead(leadNanos);
+        copy.begin(live);
+        copy.nanos = nanos;
+        return copy;
+    }
+
     /**
      * Whether the last read relied on a time that is not in the log yet. Such a read must run again after a tick has
      * logged that time.

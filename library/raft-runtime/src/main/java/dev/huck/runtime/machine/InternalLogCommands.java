@@ -4,6 +4,7 @@ import dev.huck.common.SharedBudget;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.internal.ReservedErrors;
 import dev.huck.runtime.cluster.SessionLimits;
 import dev.huck.runtime.entry.CommandPosition;
 import dev.huck.runtime.entry.EntryCommandReader;
@@ -299,7 +300,9 @@ public final class InternalLogCommands {
             // A reply longer than replyBytes is not stored in the session, so only the client's node needs it in full.
             recorded.limit(reply.hasReceiver() ? Long.MAX_VALUE : 0, bounds.replyBytes());
             byte[] bytes = record(command, state, context);
-            state.sessions().storeReply(tag, recorded.isLastReplaced() ? null : bytes, bounds);
+            if (!ReservedErrors.MIGRATING.equals(recording.lastError())) {
+                state.sessions().storeReply(tag, recorded.isLastReplaced() ? null : bytes, bounds);
+            }
             reply.setResult(recording);
             if (recorded.isLastReplaced()) {
                 reply.writtenBy(null);

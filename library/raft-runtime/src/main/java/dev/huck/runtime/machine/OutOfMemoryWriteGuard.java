@@ -96,7 +96,7 @@ public final class OutOfMemoryWriteGuard {
         account = heap == null
                 ? null
                 : new ReplicaMemoryAccount(
-                        replica == null ? Groups.DEFAULT : replica.group(), heap, state, thread, clients);
+                        replica == null ? Groups.DEFAULT : replica.group(), heap, state, thread, clients, proposes);
         if (heap != null && account != null) {
             heap.accounts().add(account);
         }
@@ -133,6 +133,7 @@ public final class OutOfMemoryWriteGuard {
      */
     public @Nullable String rejectionFor(Command write) {
         if (heap != null && heap.wasFull() && proposes.getAsBoolean() && heap.isFull(applied)) {
+            Objects.requireNonNull(account).onRefusal();
             return rejectionInFullHeap(heap, write);
         }
         if (heap != null

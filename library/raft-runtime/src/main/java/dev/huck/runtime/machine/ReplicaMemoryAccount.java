@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** Measures what one replica holds in the heap, shortly after it has applied entries. State machine thread only, unless stated otherwise. */
 final class ReplicaMemoryAccount implements MemoryAccounts.Replica {
@@ -24,14 +25,21 @@ final class ReplicaMemoryAccount implements MemoryAccounts.Replica {
     private final ReplicatedState state;
     private final EventThread thread;
     private final InternalClients clients;
+    private final BooleanSupplier proposes;
     private volatile Map<String, Long> memoryByKind = Map.of();
     private AclUserTable measuredUsers = AclUserTable.EMPTY;
     private volatile long userBytes;
-    private boolean isSampleScheduled;
-    private boolean isTrimming;
+    private volatile boolean isSampleScheduled;
+    private boolean isSending;
 
     public ReplicaMemoryAccount(
-            String group, HeapMonitor heap, ReplicatedState state, EventThread thread, InternalClients clients) {
+            String group,
+            HeapMonitor heap,
+            ReplicatedState state,
+            EventThread thread,
+            InternalClients clients,
+            BooleanSupplier proposes) {
+        this.proposes = proposes;
         this.group = group;
         this.heap = heap;
         this.state = state;
@@ -44,6 +52,13 @@ final class ReplicaMemoryAccount implements MemoryAccounts.Replica {
         if (!isSampleScheduled) {
             isSampleScheduled = true;
             thread.schedule(SAMPLE_DELAY_NANOS, this::sample);
+        }
+    }
+
+    /** Called by any thread when a write is refused because the heap is full. */
+    void onRefusal() {
+        if (!isSampleScheduled) {
+            thread.execute(this::onChanged);
         }
     }
 
@@ -69,6 +84,20 @@ final class ReplicaMemoryAccount implements MemoryAccounts.Replica {
         memoryByKind = Collections.unmodifiableMap(sizes);
         if (sizes.containsKey(MemoryAccount.HISTORY)) {
             heap.limitHistories();
+        }
+        if (proposes.getAsBoolean()) {
+            account().ifPresent(this::reportFullHeap);
+        }
+    }
+
+    /** While the replicas are told that the heap is full, samples go on, so that they learn of its recovery without a write. */
+    private void reportFullHeap(MemoryAccount account) {
+        boolean isReportedFull = account.reportFullHeap(false).isPresent();
+        if (!isSending) {
+            account.reportFullHeap(heap.wasFull() && heap.isFull(state.index())).ifPresent(this::send);
+        }
+        if (isReportedFull) {
+            onChanged();
         }
     }
 
@@ -99,20 +128,20 @@ final class ReplicaMemoryAccount implements MemoryAccounts.Replica {
     @Override
     public void trimHistory(long bytes) {
         thread.execute(() -> {
-            if (!isTrimming && state.outOfServiceError() == null) {
+            if (!isSending && state.outOfServiceError() == null) {
                 account().flatMap(account -> account.trimHistory(bytes)).ifPresent(this::send);
             }
         });
     }
 
     /** The next sample repeats a write that has failed. */
-    private void send(Command trim) {
-        isTrimming = true;
+    private void send(Command write) {
+        isSending = true;
         Client client = clients.openForwarding();
-        var unused = client.ask(trim).thenAccept(answer -> {
+        var unused = client.ask(write).thenAccept(answer -> {
             client.close();
             thread.schedule(SAMPLE_DELAY_NANOS, () -> {
-                isTrimming = false;
+                isSending = false;
                 onChanged();
             });
         });

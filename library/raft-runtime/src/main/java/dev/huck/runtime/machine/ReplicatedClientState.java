@@ -79,6 +79,7 @@ public record ReplicatedClientState(
             RestoreHold.write(isHeld, out);
             time.writeTo(out);
             feed.writeTo(out);
+            feed.discard();
             schemas.writeTo(out);
             SubscriberCountTable.write(subscriberCounts, out);
             users.writeTo(out);

@@ -234,7 +234,9 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     /** Applies a configuration entry. If it raises the version, it may {@linkplain AddedState replace} the instance. */
     @SuppressWarnings("NonAtomicVolatileUpdate") // only the state machine thread writes the field
     public void configured(Configuration to) {
-        Machine next = machines.disk() == null ? AddedState.reset(machine, configuration, to, machines) : machine;
+        Machine next = machines.disk() == null
+                ? AddedState.reset(machine, configuration, to, clients.schemas(), machines)
+                : machine;
         use(to, next);
         if (next != machine) {
             machine = next;

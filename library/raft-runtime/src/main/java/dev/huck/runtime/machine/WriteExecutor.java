@@ -248,7 +248,7 @@ public final class WriteExecutor {
     private static void runBlocking(
             WriteHandler writer, Command argument, AppliedWriteContext context, ExactlyOneReplyGuard reply)
             throws IOException {
-        Runnable discardEffects = context.savepoint();
+        Runnable discardEffects = context.markMessages();
         context.markBlockingCommand();
         writer.run(context, argument, reply);
         if (context.isBlocked()) {

@@ -40,7 +40,12 @@ public final class AddedState {
      *
      * @param machine has its state in the heap, and does not know of {@code next} yet
      */
-    public static Machine reset(Machine machine, Configuration before, Configuration next, Supplier<Machine> machines) {
+    public static Machine reset(
+            Machine machine,
+            Configuration before,
+            Configuration next,
+            SchemaTable schemas,
+            Supplier<Machine> machines) {
         if (before.members().isEmpty()
                 || next.machine() <= before.machine()
                 || next.protocol() < MIN_PROTOCOL
@@ -56,6 +61,7 @@ public final class AddedState {
             snapshot.writeTo(new DataOutputStream(bytes));
             Machine copy = machines.get();
             copy.restore(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray())));
+            setVersion(copy, before, schemas);
             return copy;
         } catch (IOException e) {
             // Stopping would not help, because the state is the cause, and the previous program can no longer run.

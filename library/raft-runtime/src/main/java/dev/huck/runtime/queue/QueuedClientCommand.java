@@ -36,6 +36,8 @@ public abstract sealed class QueuedClientCommand implements ClientRequest
          * The operation may run when it reaches the head of the queue; a read also waits until its index is applied.
          */
         READY,
+        /** The operation is a read that has captured its state, and runs or has run on another thread. */
+        RUNNING,
         /** The operation has failed, and its reply is an error. */
         FAILED,
         /** The operation has run before reaching the head of the queue, and its reply is buffered. */

@@ -9,6 +9,7 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Responder;
 import dev.huck.runtime.machine.RecordingApplier;
 import java.io.IOException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** An operation that needs a sufficiently recent state. */
@@ -42,6 +43,9 @@ public final class QueuedRead extends QueuedClientCommand {
     private @Nullable Responder<Object> responder;
     private @Nullable ReadHandler reader;
     private @Nullable Command argument;
+
+    /** Null unless the read is running. */
+    private @Nullable ConcurrentRead running;
 
     public QueuedRead(
             ReplyQueue replies, Command command, Consistency consistency, long maxStale, long minIndex, int epoch) {
@@ -153,6 +157,27 @@ public final class QueuedRead extends QueuedClientCommand {
         }
     }
 
+    /** Returns null if the read has to run on the state machine thread. */
+    public ReadHandler.@Nullable Concurrent concurrentHandler() {
+        return reader instanceof ReadHandler.Concurrent concurrent ? concurrent : null;
+    }
+
+    public @Nullable ConcurrentRead running() {
+        return running;
+    }
+
+    public void start(ConcurrentRead run) {
+        running = run;
+        moveTo(OperationState.RUNNING);
+    }
+
+    /** Discards the current run, so that the read is ready again. */
+    public void cancelRun() {
+        Objects.requireNonNull(running).cancel();
+        running = null;
+        moveTo(OperationState.READY);
+    }
+
     /** Lets the read run once the given index is applied. */
     public void confirm(long readIndex, long term) {
         moveTo(OperationState.READY);
@@ -172,6 +197,7 @@ public final class QueuedRead extends QueuedClientCommand {
         query = null;
         reader = null;
         argument = null;
+        running = null;
         if (!isForwarded()) {
             replies().reads.isolatedReads++; // A forwarded read was counted when it was sent.
         }

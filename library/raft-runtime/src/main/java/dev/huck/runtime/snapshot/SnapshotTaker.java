@@ -118,6 +118,7 @@ public final class SnapshotTaker {
                 lastSeconds = TimeUnit.NANOSECONDS.toSeconds(clock.getAsLong() - start);
                 inProgress.decrementAndGet();
                 discard(snapshot);
+                clients.feed().discard();
             }
         });
     }

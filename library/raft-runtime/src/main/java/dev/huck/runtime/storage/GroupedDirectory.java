@@ -136,6 +136,11 @@ public final class GroupedDirectory implements NodeDirectory {
     }
 
     @Override
+    public void readState(NodeDirectory.StateReader reader) {
+        home.readState(reader);
+    }
+
+    @Override
     public NodeDirectory.Change repair() {
         return planEverywhere(NodeDirectory::repair);
     }

@@ -13,6 +13,7 @@ import dev.huck.runtime.message.DigestMessage.ChecksumReply;
 import dev.huck.runtime.message.DigestMessage.ChecksumReply.Progress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -29,8 +30,13 @@ class StateComparisonTest {
                 .mapToObj(id -> new Member(
                         id, "n" + id, "host:" + id, Member.VotingStatus.VOTER, Member.SupportedVersions.CURRENT))
                 .toList();
-        StateComparison comparison =
-                new StateComparison(1, INDEX, DIGEST, new Configuration(1, members, Configuration.Settings.DEFAULT), 0);
+        StateComparison comparison = new StateComparison(
+                1,
+                INDEX,
+                DIGEST,
+                new Configuration(1, members, Configuration.Settings.DEFAULT),
+                0,
+                (first, second) -> Optional.empty());
         comparison.setOwn(StateChecksum.fromValues(own), 0);
         return comparison;
     }

@@ -60,7 +60,7 @@ class AddedStateTest {
     }
 
     private Machine after(Configuration before, Configuration next) {
-        return AddedState.reset(counters, before, next, Counters::new);
+        return AddedState.reset(counters, before, next, new SchemaTable(), Counters::new);
     }
 
     @Test

@@ -9,6 +9,9 @@ import java.util.Set;
 public final class ReservedErrors {
     private static final String ESCAPE = "APPERR ";
 
+    /** The reply of a typed service to a call that needs the result of a migration. Such a write uses up no number of its session. */
+    public static final String MIGRATING = "MIGRATING the service is migrating its data; nothing was done, try again";
+
     private static final Set<String> REFUSAL_CODES =
             Set.of("TRY", "MOVED", "READONLY", "CLUSTERDOWN", "BUSY", "OOM", "LOADING", "MACHINE", "NOSESSION", "GAP");
 

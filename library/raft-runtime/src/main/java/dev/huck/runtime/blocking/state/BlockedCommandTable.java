@@ -8,8 +8,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,9 @@ public final class BlockedCommandTable {
      * byte.
      */
     public static final byte FORMAT = 2;
+
+    /** From this peer protocol on, a command that blocks again can wait for further topics. */
+    public static final int ADDED_TOPICS_PROTOCOL = 7;
 
     /**
      * The memory limit for all blocked commands. It is the same on every node, whatever the heap size; never change it
@@ -85,6 +90,22 @@ public final class BlockedCommandTable {
         }
         bytes += command.cost();
         return true;
+    }
+
+    /** Lets a blocked command wait for further topics, unless the table has no room for them. */
+    public void addTopics(CommandPosition id, List<ByteBuffer> topics) {
+        BlockedCommand before = all.get(id);
+        if (before == null || before.topics().equals(topics)) {
+            return;
+        }
+        Set<ByteBuffer> union = new LinkedHashSet<>(before.topics());
+        if (union.addAll(topics)) {
+            remove(id);
+            if (!add(new BlockedCommand(
+                    id, before.command(), before.deadline(), List.copyOf(union), before.keptBytes()))) {
+                add(before);
+            }
+        }
     }
 
     /**

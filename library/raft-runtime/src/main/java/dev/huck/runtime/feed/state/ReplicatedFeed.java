@@ -6,6 +6,7 @@ import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Snapshot;
 import java.io.DataInput;
+import java.io.DataOutput;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -132,13 +133,21 @@ public final class ReplicatedFeed {
         }
         Snapshot retained = events.capture();
         Map<String, Long> positions = new TreeMap<>(consumers);
-        return out -> {
-            out.writeByte(FORMAT);
-            retained.writeTo(out);
-            out.writeInt(positions.size());
-            for (Map.Entry<String, Long> each : positions.entrySet()) {
-                out.writeUTF(each.getKey());
-                out.writeLong(each.getValue());
+        return new Snapshot() {
+            @Override
+            public void writeTo(DataOutput out) throws IOException {
+                out.writeByte(FORMAT);
+                retained.writeTo(out);
+                out.writeInt(positions.size());
+                for (Map.Entry<String, Long> each : positions.entrySet()) {
+                    out.writeUTF(each.getKey());
+                    out.writeLong(each.getValue());
+                }
+            }
+
+            @Override
+            public void discard() {
+                retained.discard();
             }
         };
     }

@@ -1,10 +1,16 @@
 package dev.huck.runtime.feed.state;
 
+import dev.huck.btree.CopyOnWriteBTree;
+import dev.huck.btree.ReadableBTree;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Snapshot;
 import java.io.DataInput;
+import java.io.DataOutput;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 
 /**
@@ -24,12 +30,18 @@ public final class RetainedEvents {
     public record Event(long position, byte[] content, long offset) {}
 
     private static final byte[] NO_CONTENT = {};
-    private static final Event START = new Event(0, NO_CONTENT, 0);
 
-    /** At {@link #head}, the last deleted event without its content. The retained events follow. */
-    private List<Event> events = new ArrayList<>(List.of(START));
+    /** Each event's offset and content, by its position. */
+    private final CopyOnWriteBTree events = new CopyOnWriteBTree();
 
-    private int head;
+    // Both are without their content.
+    private Event lastDeleted = new Event(0, NO_CONTENT, 0);
+    private Event last = lastDeleted;
+
+    /** Collects the deleted events up to the position {@link #savedUpTo}, which the latest savepoint puts back. */
+    private List<Event> saved = new ArrayList<>();
+
+    private long savedUpTo;
     private long lastTerm;
     private long retentionBytes = DEFAULT_RETENTION_BYTES;
     private boolean isRetentionSet;
@@ -55,19 +67,64 @@ public final class RetainedEvents {
     }
 
     private void add(long position, byte[] content) {
-        events.add(new Event(position, content, last().offset + content.length + EVENT_OVERHEAD_BYTES));
+        last = new Event(position, NO_CONTENT, last.offset + content.length + EVENT_OVERHEAD_BYTES);
+        store(new Event(position, content, last.offset));
+    }
+
+    private void store(Event event) {
+        events.getAndPut(
+                key(event.position),
+                ByteBuffer.allocate(Long.BYTES + event.content.length)
+                        .putLong(event.offset)
+                        .put(event.content)
+                        .array());
+    }
+
+    private static byte[] key(long position) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(position).array();
+    }
+
+    private static Event event(ReadableBTree.Entry entry) {
+        byte[] value = entry.value();
+        return new Event(
+                ByteBuffer.wrap(entry.key()).getLong(),
+                Arrays.copyOfRange(value, Long.BYTES, value.length),
+                ByteBuffer.wrap(value).getLong());
+    }
+
+    /** Returns the task that undoes the following appends. It can be run until the next savepoint, or {@link #dropSavepoint}. */
+    public Runnable savepoint() {
+        List<Event> deleted = new ArrayList<>();
+        saved = deleted;
+        savedUpTo = last.position;
+        Event lastBefore = last;
+        Event deletedBefore = lastDeleted;
+        long termBefore = lastTerm;
+        return () -> {
+            events.iterator(key(lastBefore.position + 1), null, false)
+                    .forEachRemaining(entry -> events.remove(entry.key()));
+            deleted.forEach(this::store);
+            last = lastBefore;
+            lastDeleted = deletedBefore;
+            lastTerm = termBefore;
+            dropSavepoint();
+        };
+    }
+
+    public void dropSavepoint() {
+        saved.clear();
+        savedUpTo = 0;
     }
 
     /** The newest event stays whatever its size, so that a consumer which is up to date can read it. */
     private void trim() {
-        while (bytesAfterIndex(head) > retentionBytes && count() > 1) {
-            events.set(head++, START);
-            Event deleted = events.get(head);
-            events.set(head, new Event(deleted.position, NO_CONTENT, deleted.offset));
-        }
-        if (head > count()) {
-            events = new ArrayList<>(events.subList(head, events.size()));
-            head = 0;
+        while (bytes() > retentionBytes && count() > 1) {
+            Event deleted = event(events.iterator(NO_CONTENT, null, false).next());
+            events.remove(key(deleted.position));
+            lastDeleted = new Event(deleted.position, NO_CONTENT, deleted.offset);
+            if (deleted.position <= savedUpTo) {
+                saved.add(deleted);
+            }
         }
     }
 
@@ -83,34 +140,26 @@ public final class RetainedEvents {
 
     /** Returns the position of the last deleted event; 0 if none was deleted. */
     long earliest() {
-        return events.get(head).position;
+        return lastDeleted.position;
     }
 
     /** Returns the position of the newest event; 0 if there is none. */
     public long latest() {
-        return last().position;
-    }
-
-    private Event last() {
-        return events.get(events.size() - 1);
+        return last.position;
     }
 
     int count() {
-        return events.size() - 1 - head;
+        return (int) events.size();
     }
 
     /** Returns the size of the retained events after a position. */
     long bytesAfter(long position) {
-        return bytesAfterIndex(floorIndex(position));
+        return last.offset - floor(position).offset;
     }
 
     /** Returns the size of the retained events. */
     public long bytes() {
-        return bytesAfterIndex(head);
-    }
-
-    private long bytesAfterIndex(int index) {
-        return last().offset - events.get(index).offset;
+        return last.offset - lastDeleted.offset;
     }
 
     /**
@@ -126,19 +175,22 @@ public final class RetainedEvents {
                             + " (RAFT FEED COMMIT for a named consumer). RAFT FEED RETAIN keeps more events");
         }
         requireIssued(position);
-        int from = floorIndex(position);
-        int to = Math.min(from + 2, events.size());
-        while (to < events.size()
-                && to - from <= maxEvents
-                && events.get(to).offset - events.get(from).offset <= maxBytes) {
-            to++;
+        long start = floor(position).offset;
+        List<Event> batch = new ArrayList<>();
+        Iterator<ReadableBTree.Entry> each = events.iterator(key(position + 1), null, false);
+        while (each.hasNext() && (batch.isEmpty() || batch.size() < maxEvents)) {
+            Event next = event(each.next());
+            if (!batch.isEmpty() && next.offset - start > maxBytes) {
+                break;
+            }
+            batch.add(next);
         }
-        return List.copyOf(events.subList(from + 1, to));
+        return batch;
     }
 
     /** Refuses a position that no event of this history has had, as far as the retained events can tell. */
     void requireIssued(long position) {
-        long floor = events.get(floorIndex(position)).position;
+        long floor = floor(position).position;
         if (floor < position) {
             throw new CommandException("UNDONE " + floor + " the feed has no event at position " + position
                     + ": a restore has undone it, or it belongs to another feed. Discard the events after position "
@@ -146,34 +198,37 @@ public final class RetainedEvents {
         }
     }
 
-    /** Returns the index of the last event at or before a position; {@link #head} if there is none. */
-    private int floorIndex(long position) {
-        int low = head;
-        int high = events.size() - 1;
-        while (low < high) {
-            int middle = (low + high + 1) >>> 1;
-            if (events.get(middle).position <= position) {
-                low = middle;
-            } else {
-                high = middle - 1;
-            }
+    /** Returns the last event at or before a position; the last deleted event if there is none. */
+    private Event floor(long position) {
+        if (position >= last.position) {
+            return last;
         }
-        return low;
+        Iterator<ReadableBTree.Entry> earlier = events.iterator(NO_CONTENT, key(Math.max(0, position) + 1), true);
+        return earlier.hasNext() ? event(earlier.next()) : lastDeleted;
     }
 
     /** Captures: retention (8 bytes), last term (8), earliest position (8), count (4), and each event's position (8), length (4) and content. */
     Snapshot capture() {
         long[] header = {retentionBytes, lastTerm, earliest()};
-        Event[] retained = events.subList(head + 1, events.size()).toArray(Event[]::new);
-        return out -> {
-            for (long field : header) {
-                out.writeLong(field);
+        CopyOnWriteBTree.CapturedView retained = events.capture();
+        return new Snapshot() {
+            @Override
+            public void writeTo(DataOutput out) throws IOException {
+                for (long field : header) {
+                    out.writeLong(field);
+                }
+                out.writeInt((int) retained.size());
+                for (var each = retained.iterator(NO_CONTENT, null, false); each.hasNext(); ) {
+                    Event event = event(each.next());
+                    out.writeLong(event.position);
+                    out.writeInt(event.content.length);
+                    out.write(event.content);
+                }
             }
-            out.writeInt(retained.length);
-            for (Event event : retained) {
-                out.writeLong(event.position);
-                out.writeInt(event.content.length);
-                out.write(event.content);
+
+            @Override
+            public void discard() {
+                retained.release();
             }
         };
     }
@@ -182,7 +237,8 @@ public final class RetainedEvents {
     void restore(DataInput in) throws IOException {
         retain(in.readLong());
         lastTerm = in.readLong();
-        events.set(head, new Event(in.readLong(), NO_CONTENT, 0));
+        lastDeleted = new Event(in.readLong(), NO_CONTENT, 0);
+        last = lastDeleted;
         for (int left = in.readInt(); left > 0; left--) {
             long position = in.readLong();
             int length = in.readInt();

@@ -3,6 +3,7 @@ package dev.huck.runtime.connection;
 import dev.huck.raft.api.Client;
 import java.util.Deque;
 import java.util.Queue;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -10,23 +11,30 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The further clients on which an in-process client waits for events of the feed, so that its other commands go on. Idle clients are
+ * The further clients on which an in-process client waits for events of the feed or for a waiting call, so that its other commands go on. Idle clients are
  * reused. Thread-safe.
  */
-final class FeedReadClients {
+final class WaitingClients {
     private final Supplier<LocalClient> opener;
     private final Queue<LocalClient> all = new ConcurrentLinkedQueue<>();
     private final Deque<LocalClient> idle = new ConcurrentLinkedDeque<>();
     private volatile boolean isClosed;
 
-    FeedReadClients(Supplier<LocalClient> opener) {
+    WaitingClients(Supplier<LocalClient> opener) {
         this.opener = opener;
     }
 
-    /** Runs a read on a client that has no other command. */
-    <T> CompletionStage<T> run(String group, Function<LocalClient, CompletionStage<T>> read) {
+    /** Runs a command on a client that has no other. Cancelling the result closes that client. */
+    <T> CompletionStage<T> run(String group, Function<LocalClient, CompletionStage<T>> command) {
         LocalClient client = acquire(group);
-        return read.apply(client).whenComplete((result, failure) -> idle.push(client));
+        CompletionStage<T> result = command.apply(client).whenComplete((value, failure) -> idle.push(client));
+        result.whenComplete((value, failure) -> {
+            if (failure instanceof CancellationException) {
+                all.remove(client);
+                client.close();
+            }
+        });
+        return result;
     }
 
     private LocalClient acquire(String group) {

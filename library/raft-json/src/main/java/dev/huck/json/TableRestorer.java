@@ -1,0 +1,180 @@
+package dev.huck.json;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JavaType;
+import dev.huck.btree.BTreeBulkLoader;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Loads a snapshot of tables, which another program may have written. Rows are loaded as bytes, unless their layout has changed. A
+ * snapshot is refused if this program would lose data, or computes an index differently.
+ */
+final class TableRestorer {
+    private final TableState state;
+    private final ServiceSchema schema;
+    private final TableSnapshotReader snapshot;
+
+    TableRestorer(TableState state, ServiceSchema schema, TableSnapshotReader snapshot) {
+        this.state = state;
+        this.schema = schema;
+        this.snapshot = snapshot;
+    }
+
+    /** Loads the tables and indexes. An index that the snapshot lacks is built later. */
+    void loadTrees(Migrations migrations) throws IOException {
+        state.restore(snapshot.version, snapshot.droppedVersion, snapshot.fieldSignalDue);
+        state.setFull(snapshot.isFull);
+        Set<TreeStore> loaded = new HashSet<>();
+        for (var tree = snapshot.nextTree(); tree != null; tree = snapshot.nextTree()) {
+            loaded.add(load(tree));
+        }
+        for (var table : state.fields().tables().entrySet()) {
+            if (state.isInUse(table.getKey()) && !loaded.contains(table.getValue())) {
+                table.getValue().reset();
+            }
+        }
+        for (var each : state.fields().indexes().entrySet()) {
+            IndexStore<?> index = each.getValue();
+            if (state.isInUse(each.getKey()) && !loaded.contains(index)) {
+                index.liveTree().clear();
+                index.setFirstMissing(new byte[0]);
+                migrations.begin(TableMigrations.nameOfBuild(index));
+            }
+        }
+        for (TableStore<?, ?> table : state.fields().tables().values()) {
+            verifyIndexes(table);
+        }
+    }
+
+    private @Nullable TreeStore load(TableSnapshotReader.Tree tree) throws IOException {
+        ServiceSchema.Stored saved = tree.description();
+        boolean isIndex = saved.kind() == ServiceSchema.Stored.Kind.INDEX;
+        Map<StateField, ? extends TreeStore> candidates =
+                isIndex ? state.fields().indexes() : state.fields().tables();
+        StateField field = candidates.keySet().stream()
+                .filter(each -> each.name().equals(saved.name()) && state.isInUse(each))
+                .findFirst()
+                .orElse(null);
+        if (field == null) {
+            snapshot.readEntries((key, value) -> {
+                if (!isIndex) {
+                    throw missing("table " + saved.name());
+                }
+            });
+            return null;
+        }
+        if (!hasSameLayout(saved.keyType(), TableState.keyTypeOf(field), true)) {
+            throw new IOException("the keys of " + saved.name()
+                    + " have another type than in the snapshot: keep the type, and add" + " another table or index");
+        }
+        TreeStore store = Objects.requireNonNull(candidates.get(field));
+        JavaType rowType = field.type().containedTypeOrUnknown(1);
+        BinaryCodec converter =
+                isIndex || hasSameLayout(saved.type(), rowType, false) ? null : BinaryCodecs.forRow(rowType);
+        BTreeBulkLoader loader = new BTreeBulkLoader(store.liveTree());
+        snapshot.readEntries((key, value) -> {
+            byte[] row = converter == null ? value : converter.encode(convert(saved, value, rowType), snapshot.version);
+            if (!loader.append(key, row, false)) {
+                throw new IOException("the snapshot is damaged: the keys of " + saved.name() + " are out of order");
+            }
+        });
+        loader.finish();
+        if (store instanceof IndexStore<?> index) {
+            index.setFirstMissing(tree.firstMissing());
+            if (index.isUnique() != saved.isUnique()) {
+                throw changed(index);
+            }
+        }
+        return store;
+    }
+
+    private static IOException missing(String what) {
+        return new IOException(
+                "the snapshot has the " + what + ", which this program lacks. If it was renamed, mark it @Formerly. To"
+                        + " remove it, first release it with @Retired");
+    }
+
+    private static IOException changed(IndexStore<?> index) {
+        return new IOException("the index " + index.name()
+                + " has another definition than in the snapshot. Keep the old index and mark it"
+                + " @Retired, and add the new one under another name with @Since");
+    }
+
+    private boolean hasSameLayout(String savedType, JavaType type, boolean isKey) {
+        return snapshot.layout(isKey)
+                .describe(savedType)
+                .equals(new RowLayout(schema, snapshot.version, isKey).describe(type.toCanonical()));
+    }
+
+    private @Nullable Object convert(ServiceSchema.Stored saved, byte[] value, JavaType type) throws IOException {
+        boolean isField = saved.kind() == ServiceSchema.Stored.Kind.FIELD;
+        try {
+            return ValueCodec.JSON.readValue(snapshot.layout(false).toJson(saved.type(), value, isField), type);
+        } catch (JsonProcessingException e) {
+            throw new IOException(
+                    "the data of " + saved.name() + " does not fit this program: " + e.getOriginalMessage(), e);
+        }
+    }
+
+    /** Compares the sum of the hashes of each index's entries with the sum that this program computes from the rows. */
+    private <V> void verifyIndexes(TableStore<?, V> table) throws IOException {
+        List<IndexStore<V>> indexes = table.indexes();
+        if (indexes.isEmpty()) {
+            return;
+        }
+        long[] sums = new long[indexes.size()];
+        try {
+            table.tree().visit(new byte[0], (rowKey, marked, bytes, offset, length) -> {
+                V row = table.decodeRow(Arrays.copyOfRange(bytes, offset, offset + length));
+                for (int i = 0; i < sums.length; i++) {
+                    for (byte[] key : indexes.get(i).keysOf(rowKey, row)) {
+                        sums[i] += hash(IndexStore.entryKey(key, rowKey));
+                    }
+                }
+                return true;
+            });
+        } catch (RuntimeException e) {
+            throw new IOException("this program can't index a row of the table " + table.name() + ": " + e, e);
+        }
+        for (int i = 0; i < sums.length; i++) {
+            int at = i;
+            indexes.get(i).tree().visit(new byte[0], (key, marked, bytes, offset, length) -> {
+                sums[at] -= hash(key);
+                return true;
+            });
+            if (sums[i] != 0) {
+                throw changed(indexes.get(i));
+            }
+        }
+    }
+
+    private static long hash(byte[] key) {
+        return Hashes.of(key, 0, key.length);
+    }
+
+    /** Sets the fields of immutable types. */
+    void loadValues() throws IOException {
+        for (Map.Entry<String, byte[]> each : snapshot.values.entrySet()) {
+            TableState.Value value = state.values().stream()
+                    .filter(candidate -> candidate.field().name().equals(each.getKey()))
+                    .findFirst()
+                    .orElseThrow(() -> missing("field " + each.getKey()));
+            ServiceSchema.Stored saved = snapshot.describe(each.getKey());
+            JavaType type = value.field().type();
+            value.field()
+                    .set(
+                            state.service(),
+                            hasSameLayout(saved.type(), type, false)
+                                    ? value.codec().read(new ByteReader(each.getValue()))
+                                    : convert(saved, each.getValue(), type));
+        }
+        state.onChange();
+    }
+}

@@ -1,0 +1,78 @@
+package dev.huck.json;
+
+import java.io.DataInput;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Reads what a {@link TableSnapshot} has written behind its marker, without the classes of the service. */
+final class TableSnapshotReader {
+    /** Receives the entries of a table or an index, in order. */
+    interface EntryConsumer {
+        void accept(byte[] key, byte[] value) throws IOException;
+    }
+
+    /** @param firstMissing null unless this is an index that is being built */
+    record Tree(ServiceSchema.Stored description, byte @Nullable [] firstMissing) {}
+
+    final int version;
+    final int droppedVersion;
+    final long fieldSignalDue;
+    final boolean isFull;
+    final ServiceSchema schema;
+    final Map<String, byte[]> values = new LinkedHashMap<>();
+
+    private final DataInput in;
+    private int treesLeft;
+
+    TableSnapshotReader(DataInput in) throws IOException {
+        this.in = in;
+        ByteReader header = readBlock();
+        version = header.readInt();
+        droppedVersion = header.readInt();
+        fieldSignalDue = header.readLong();
+        isFull = header.readByte() != 0;
+        schema = ServiceSchema.parse(new String(readBlock().readRest(), StandardCharsets.UTF_8));
+        for (ByteReader fields = readBlock(); fields.hasRemaining(); ) {
+            values.put(fields.readString(), fields.readArray());
+        }
+        treesLeft = in.readInt();
+    }
+
+    private ByteReader readBlock() throws IOException {
+        return new ByteReader(JsonMachine.readGrowing(in, new byte[0], in.readInt()));
+    }
+
+    ServiceSchema.Stored describe(String name) throws IOException {
+        ServiceSchema.Stored stored = schema.findStored(name);
+        if (stored == null) {
+            throw new IOException("the snapshot is damaged: its schema lacks " + name);
+        }
+        return stored;
+    }
+
+    RowLayout layout(boolean isKey) {
+        return new RowLayout(schema, version, isKey);
+    }
+
+    /** Returns the next table, or after all tables the next index; null at the end. The caller must then {@link #readEntries}. */
+    @Nullable
+    Tree nextTree() throws IOException {
+        if (treesLeft == 0) {
+            return null;
+        }
+        treesLeft--;
+        ByteReader title = readBlock();
+        return new Tree(describe(title.readString()), title.hasRemaining() ? title.readArray() : null);
+    }
+
+    void readEntries(EntryConsumer consumer) throws IOException {
+        for (ByteReader block = readBlock(); block.hasRemaining(); block = readBlock()) {
+            while (block.hasRemaining()) {
+                consumer.accept(block.readArray(), block.readArray());
+            }
+        }
+    }
+}
