@@ -32,6 +32,10 @@
       <artifactId>raft-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>raft-json</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>

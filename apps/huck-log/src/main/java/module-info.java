@@ -2,6 +2,7 @@
 @org.jspecify.annotations.NullMarked
 module dev.huck.log.tool {
     requires com.fasterxml.jackson.core;
+    requires dev.huck.json;
     requires dev.huck.raft.api;
     requires info.picocli;
     requires static org.jspecify;

@@ -25,6 +25,7 @@ import picocli.CommandLine.Command;
             VerifyCommand.class,
             DumpLogCommand.class,
             ListCommandsCommand.class,
+            PrintTableCommand.class,
             RepairCommand.class,
             ConvertLogCommand.class,
             ForceConfigCommand.class
