@@ -58,6 +58,14 @@
       <groupId>dev.huck</groupId>
       <artifactId>raft-json</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>huck-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>huck-server</artifactId>
+    </dependency>
     <!-- The baseline for Huck's RESP codec. -->
     <dependency>
       <groupId>io.netty</groupId>
