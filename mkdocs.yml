@@ -54,6 +54,7 @@ nav:
       - Overview: guide/README.md
       - Write a service:
           - guide/typed-service.md
+          - guide/tables.md
           - guide/service-features.md
           - guide/state.md
           - guide/determinism.md

@@ -16,11 +16,10 @@ class ReadmeTest {
     private static final Path PROJECT = Path.of(System.getProperty("huck.home"));
     private static final Path README = PROJECT.resolve("README.md");
     private static final Path FIRST_SERVICE = PROJECT.resolve("docs/start/first-service.md");
-    private static final Path SOURCE =
-            PROJECT.resolve("examples/ticket/src/main/java/dev/huck/example/tickets/Tickets.java");
+    private static final Path SOURCE = PROJECT.resolve("examples/guide/src/test/java/dev/huck/guide/Shop.java");
 
     @Test
-    void readmeTicketServerMatchesCompiledSource() throws IOException {
+    void readmeServerMatchesCompiledSource() throws IOException {
         String readme = Files.readString(README);
         int start = readme.indexOf("```java\n");
         int end = readme.indexOf("```", start + 1);
