@@ -287,6 +287,32 @@ class MigrationTest {
         assertEquals("2500 1", later.apply("report"));
     }
 
+    static final class Catching extends WithTable {
+        @Since(2)
+        final Index<String, User> byMail = users.index(User::mail);
+
+        @Override
+        public void put(long id, String mail) {
+            int age;
+            try {
+                age = byMail.get(mail).size();
+            } catch (RuntimeException e) {
+                age = -1;
+            }
+            users.put(id, new User(mail, age));
+        }
+    }
+
+    @Test
+    void writeThatReadsAnIncompleteIndexIsRefusedEvenIfItCatchesThat() throws IOException {
+        ServiceDriver node = restart(filled(new WithTable()), new Catching());
+        node.useVersion(2);
+        node.machine.tick(node);
+        assertFails(CommandException.class, "MIGRATING", () -> node.apply("put", 9_000, "u7"));
+        finish(node);
+        assertEquals("2500 from 1, 2500 writes", node.apply("report"));
+    }
+
     static final class ByAge extends WithTable {
         final Index<Integer, User> index = users.index(User::age);
     }
