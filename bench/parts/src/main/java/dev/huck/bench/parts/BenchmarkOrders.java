@@ -7,7 +7,6 @@ import dev.huck.raft.api.Read;
 import dev.huck.raft.api.Write;
 import dev.huck.server.HuckServer;
 import java.time.Instant;
-import java.util.List;
 import java.util.Objects;
 
 /** The service of {@link TablesCommand}: rows of about 100 bytes with one index, whose keys are in random order. */
@@ -36,10 +35,6 @@ public interface BenchmarkOrders {
     @Read
     long get(long first, int count);
 
-    /** Returns 100 rows from a random key on. */
-    @Read
-    List<Order> range(long number);
-
     /** A table without an index, to compare with one {@code TreeMap}. */
     class Plain implements BenchmarkOrders {
         final Table<Long, Order> orders = Table.create();
@@ -58,13 +53,6 @@ public interface BenchmarkOrders {
                 sum += Objects.requireNonNull(orders.get(Order.idOf(number))).cents();
             }
             return sum;
-        }
-
-        @Override
-        public List<Order> range(long number) {
-            return orders.tailMap(Order.idOf(number)).values().stream()
-                    .limit(100)
-                    .toList();
         }
     }
 

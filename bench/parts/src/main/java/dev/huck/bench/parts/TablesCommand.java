@@ -12,11 +12,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -26,20 +28,26 @@ import picocli.CommandLine.Option;
 /** Implements {@code huck-bench tables}. */
 @CommandLine.Command(
         name = "huck-bench tables",
-        description = "Measures tables: beside a TreeMap, and on three nodes.",
+        description = "Measures tables: beside a TreeMap, on one node, and on three nodes.",
         mixinStandardHelpOptions = true)
 public final class TablesCommand implements Callable<Integer> {
     private static final int BATCH = 1_000;
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    @Option(names = "--rows", description = "the rows on the nodes; 0 for no nodes (default: ${DEFAULT-VALUE})")
+    private enum Part {
+        MAPS,
+        EMBEDDED,
+        CLUSTER
+    }
+
+    @Option(names = "--rows", description = "the rows on the nodes (default: ${DEFAULT-VALUE})")
     private long rows = 1_000_000;
 
     @Option(names = "--heap", description = "each node's heap (default: ${DEFAULT-VALUE})")
     private String heap = "1g";
 
-    @Option(names = "--no-maps", description = "leaves out the comparison with TreeMaps")
-    private boolean skipsMaps;
+    @Option(names = "--parts", split = ",", description = "some of ${COMPLETION-CANDIDATES} (default: all)")
+    private Set<Part> parts = EnumSet.allOf(Part.class);
 
     private final Map<Integer, Process> nodes = new HashMap<>();
     private final List<String> addresses = new ArrayList<>();
@@ -48,15 +56,22 @@ public final class TablesCommand implements Callable<Integer> {
 
     /** Runs the benchmark. */
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new TablesCommand()).execute(arguments));
+        System.exit(new CommandLine(new TablesCommand())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .execute(arguments));
     }
 
     @Override
     public Integer call() throws Exception {
-        if (!skipsMaps) {
+        if (parts.contains(Part.MAPS)) {
             TreeMapComparison.run();
         }
-        if (rows > 0) {
+        if (parts.contains(Part.EMBEDDED)) {
+            try (ScratchFolder scratch = BenchmarkTempFolders.createEmpty()) {
+                EmbeddedTableRates.run(scratch.folder());
+            }
+        }
+        if (parts.contains(Part.CLUSTER)) {
             try (ScratchFolder scratch = BenchmarkTempFolders.createEmpty()) {
                 try {
                     measureCluster(scratch.folder());
