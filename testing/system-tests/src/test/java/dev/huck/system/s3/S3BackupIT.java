@@ -187,12 +187,12 @@ class S3BackupIT {
             assertThrows(AssertionError.class, node::start);
             assertTrue(node.stderr().contains("shards.partial to accept that"), node.stderr());
         }
-        BackupPath.of(backups).list().stream()
-                .filter(child -> child.name().matches("[0-9a-f]{16}"))
+        String cluster = BackupPath.of(backups).list().stream()
+                .map(BackupPath::name)
+                .filter(name -> name.matches("[0-9a-f]{16}"))
                 .findFirst()
-                .orElseThrow()
-                .resolve("shards.partial")
-                .write(new byte[0]);
+                .orElseThrow();
+        BackupPath.of(backups.resolve(cluster).resolve("shards.partial")).write(new byte[0]);
         try (NodeProcess node = node("new", "--restore", backups)) {
             assertEquals(List.of("busy", "idle"), node.start().askWithRetry("MGET", "b", "c"));
             assertTrue(node.stderr().contains("the group 'shard-1' was idle"), node.stderr());
