@@ -1,5 +1,6 @@
 package dev.huck.log.tool;
 
+import static dev.huck.log.tool.GroupCluster.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -7,8 +8,10 @@ import dev.huck.json.Machines;
 import dev.huck.json.Table;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.NodeDirectory;
+import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Write;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,6 +32,27 @@ class PrintTableTest {
         @Override
         public void add(long id, Book book) {
             books.put(id, book);
+        }
+    }
+
+    @Test
+    void printsTheNewestBackupOfAFolder(@TempDir Path folder) throws Exception {
+        Path backups = folder.resolve("backups");
+        Options options = Options.builder()
+                .directory(folder.resolve("data"))
+                .address("127.0.0.1:0")
+                .backupDirectory(backups)
+                .backupInterval(Duration.ofSeconds(1))
+                .build();
+        try (Node node = Node.open(options, () -> Machines.of(Library.class, new Shelves()))) {
+            for (int id = 1; id <= 2; id++) {
+                int books = id;
+                node.client().as(Library.class).add(id, new Book("title", List.of()));
+                eventually(books + " books in the newest backup", () -> {
+                    HuckLogInvocation table = HuckLogInvocation.of("table", "--name", "books", backups);
+                    return table.code() == 0 && table.out().lines().count() == books;
+                });
+            }
         }
     }
 

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -39,6 +40,7 @@ final class OfflineArchiveInspector extends BackupInspector {
         List<NodeDirectory.Damage> damages = new ArrayList<>();
         List<NodeDirectory.Info.SnapshotFile> backups = new ArrayList<>();
         NodeDirectory.Info.Log log = scan(damages::add, gap -> {}, backups::add).log();
+        Collections.reverse(backups);
         return new NodeDirectory.Info(
                 archive.path().toString(),
                 true,
