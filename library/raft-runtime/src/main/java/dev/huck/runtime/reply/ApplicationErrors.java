@@ -27,6 +27,11 @@ public final class ApplicationErrors {
         if (isClientError(thrown)) {
             return message(thrown);
         }
+        if (thrown instanceof OutOfMemoryError) {
+            LOG.warn("the heap had no room to check {}", what);
+            return "OOM the heap has no room to check this command; nothing was done: send less at once, or start all nodes with a"
+                    + " larger heap (-Xmx)";
+        }
         log("the routing pass of " + what, thrown);
         return "ERR internal error before the command was taken on (see the log of the node)";
     }

@@ -95,6 +95,14 @@ final class StateMachineFaultTest {
     }
 
     @Test
+    void fullHeapDuringRoutingIsNoFaultOfTheMachine() {
+        client.send("noroom");
+        String reply = client.connection.received();
+        assertTrue(reply.contains("OOM the heap has no room to check this command"), reply);
+        assertTrue(shell.loop.submitted.isEmpty());
+    }
+
+    @Test
     void commandRoutedAsWriteThatDoesNotWriteAtApplyGetsError() {
         client.send("forgetful");
         shell.commitAll();

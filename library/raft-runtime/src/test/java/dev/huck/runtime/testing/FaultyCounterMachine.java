@@ -64,6 +64,7 @@ public final class FaultyCounterMachine implements Machine {
             case "hello" -> applier.reply(reply -> reply.simple("hello"));
             case "refuse" -> throw new CommandException("ERR refused");
             case "nothing" -> {}
+            case "noroom" -> throw new OutOfMemoryError("planned");
             case "twice" -> {
                 applier.reply(reply -> reply.simple("one"));
                 applier.reply(reply -> reply.simple("two"));
