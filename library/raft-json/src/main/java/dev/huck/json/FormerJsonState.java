@@ -42,20 +42,18 @@ final class FormerJsonState {
             if (map != null) {
                 json.write(((json.size() > 1 ? ",\"" : "\"") + each.getKey().name() + "\":")
                         .getBytes(StandardCharsets.UTF_8));
-                json.write(codec.writeValue(map, mapTypeOf(each.getKey())));
+                json.write(codec.writeValue(map, mapTypeOf(each.getKey(), Map.class)));
             }
         }
         json.write(others, end - 1, others.length - end + 1);
         return json.toByteArray();
     }
 
-    private static JavaType mapTypeOf(StateField table) {
+    private static JavaType mapTypeOf(StateField table, Class<?> mapClass) {
         return ValueCodec.JSON
                 .getTypeFactory()
-                .constructMapType(
-                        LinkedHashMap.class,
-                        table.type().getKeyType(),
-                        table.type().getContentType());
+                .constructParametricType(
+                        mapClass, table.type().getKeyType(), table.type().getContentType());
     }
 
     void restore(byte[] json) throws IOException {
@@ -105,7 +103,8 @@ final class FormerJsonState {
                 }
                 CollectionKind.refill(
                         map,
-                        Objects.requireNonNullElse(JsonStateCodec.readValue(in, mapTypeOf(each.getKey())), Map.of()));
+                        Objects.requireNonNullElse(
+                                JsonStateCodec.readValue(in, mapTypeOf(each.getKey(), LinkedHashMap.class)), Map.of()));
                 return true;
             }
         }

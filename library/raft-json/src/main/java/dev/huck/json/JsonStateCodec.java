@@ -56,6 +56,7 @@ final class JsonStateCodec {
                     SinceModule.NEWEST)
             // The earlier module's serializers run first, so the index gets a set itself and not its sorted copy.
             .addModules(new RestoreHintModule(), DeterministicOrderModule.FOR_STATE, new LosslessReadModule())
+            .addModule(new OnlyTablesModule())
             .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
             .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS, SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
             .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
