@@ -54,7 +54,7 @@
       <groupId>com.dynatrace.hash4j</groupId>
       <artifactId>hash4j</artifactId>
     </dependency>
-    <!-- The next two dependencies are used only by bin/clone import and follow. -->
+    <!-- The next two dependencies are for bin/clone import and follow. A node uses only the CRC64 of the first. -->
     <dependency>
       <groupId>com.moilioncircle</groupId>
       <artifactId>redis-replicator</artifactId>

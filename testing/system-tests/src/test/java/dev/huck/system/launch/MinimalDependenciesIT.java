@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MinimalDependenciesIT {
     private static final Pattern NEEDED =
             Pattern.compile("(example-clone|huck-server|raft-api|huck-common|huck-btree|raft-runtime|raft-core"
-                    + "|log-segment|transport-redcon|slf4j-api|logback-[a-z]+|picocli|hash4j"
+                    + "|log-segment|transport-redcon|slf4j-api|logback-[a-z]+|picocli|hash4j|redis-replicator"
                     + "|netty-(buffer|codec-base|common|handler|resolver|transport[a-z-]*))-\\d.*\\.jar");
 
     @TempDir
