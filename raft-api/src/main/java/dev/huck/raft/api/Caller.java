@@ -113,7 +113,7 @@ public interface Caller {
      */
     void propose(Command write);
 
-    /** An unknown caller, who has all permissions. */
+    /** A caller without an identity, to whom no permission check applies. */
     class Unknown implements Caller {
         /** Creates a caller that is not {@link #NONE}. */
         public Unknown() {}

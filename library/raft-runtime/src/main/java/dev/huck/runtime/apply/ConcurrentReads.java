@@ -62,7 +62,7 @@ final class ConcurrentReads {
         pending.touch(read.replies());
     }
 
-    /** Makes a read ready to run again, and the reads that have started behind it, which must not show an older state. */
+    /** Resets a read for another run. Later reads that have started are reset too, so that they show no older state. */
     static void cancelFrom(QueuedRead first) {
         for (QueuedClientCommand each = first;
                 each instanceof QueuedRead read && read.state() == OperationState.RUNNING;

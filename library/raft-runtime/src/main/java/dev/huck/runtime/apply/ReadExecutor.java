@@ -270,7 +270,7 @@ final class ReadExecutor {
                 && !maySeeLaterWrite(read, before);
     }
 
-    /** Starts the read at the head of a queue, and the reads behind it that need not wait. */
+    /** Starts the first read of a queue, and each following read that does not have to wait. */
     private void startFrom(QueuedRead head) {
         start(head, Long.MAX_VALUE);
         QueuedClientCommand next = head.next();
