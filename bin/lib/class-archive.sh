@@ -100,8 +100,9 @@ make_class_archive() (
     second=$!
     # Use a subshell, because a write to a dead node's socket would kill the shell.
     (train 8<>"/dev/tcp/127.0.0.1/$port")
-    end=$((SECONDS + 90)) # At its exit, the node starts another JVM that assembles the cache.
   fi
+  # The node writes the archive when it exits, which takes long on a busy machine. Java 25 starts another JVM for it.
+  [[ $reply != +OK* ]] || end=$((SECONDS + 90))
   kill "$node"
   while kill -0 "$node" && ((SECONDS < end)); do
     sleep 0.05
