@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code bin/clone import} with append-only files. */
-@Tag("ci")
+@Tag("long")
 class AppendOnlyFileImportIT {
     @TempDir
     Path folder;

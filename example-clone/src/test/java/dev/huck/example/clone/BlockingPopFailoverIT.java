@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * No job may be lost or delivered twice, and clients must be served in arrival order.
  */
 @Timeout(180)
-@Tag("ci")
+@Tag("long")
 class BlockingPopFailoverIT {
     private static final int CLIENTS = 6;
     private static final int BLOCKED_CLIENTS = 12;

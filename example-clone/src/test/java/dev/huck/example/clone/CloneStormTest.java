@@ -96,6 +96,7 @@ class CloneStormTest {
     }
 
     @Test
+    @Tag("long")
     void listsWithTransactionsAndBlockingPopsAreLinearizable() {
         // Redelivery is off, because pushing back an element that its client has received is not linearizable.
         lists(() -> redelivering(0))
@@ -105,16 +106,19 @@ class CloneStormTest {
     }
 
     @Test
+    @Tag("long")
     void noElementIsPoppedForADisconnectedClient() {
         assertNothingIsLost(disconnectingClients(() -> redelivering(0), false));
     }
 
     @Test
+    @Tag("long")
     void elementPoppedBeforeLeaderLearnsOfDisconnectIsPushedBack() {
         assertNothingIsLost(onABadNetwork(disconnectingClients(() -> redelivering(0), true)));
     }
 
     @Test
+    @Tag("long")
     void redeliveryLosesNoElementWhenNodesCrash() {
         assertNothingIsLost(disconnectingClients(() -> redelivering(1000), true, () -> false));
     }
@@ -138,6 +142,7 @@ class CloneStormTest {
     }
 
     @Test
+    @Tag("long")
     void noCachedValueStaysStale() {
         caching(CloneMachine::new)
                 .seeds(SEEDS)

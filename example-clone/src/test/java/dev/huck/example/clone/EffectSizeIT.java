@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the writes of {@code effect-sizes.txt} on small and on large values, in the clone and in Redis 8.8, and compares the bytes that each
  * adds to the replication stream. {@code -Dhuck.effects.print=true} prints all sizes.
  */
-@Tag("ci")
+@Tag("long")
 class EffectSizeIT {
     /** Creates the values in database 1, with ARGV[1] elements each. ARGV[2] is a string. */
     private static final String FILL =

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs random commands against three nodes that a real Redis and a standby follow, while leaders are killed, and against a node
  * that Redis 7.0 or Valkey follows. */
-@Tag("ci")
+@Tag("long")
 class FollowedClusterIT {
     private static final long SEED = Long.getLong("huck.agreement.seed", 42);
     private static final int ROUNDS = Integer.getInteger("huck.agreement.rounds", 30);
@@ -228,7 +228,6 @@ class FollowedClusterIT {
     }
 
     @Test
-    @Tag("long")
     void valkeyHasEveryKey(@TempDir Path folder) throws Exception {
         String program = NewerServersIT.programs().stream()
                 .filter(each -> each.contains("valkey"))

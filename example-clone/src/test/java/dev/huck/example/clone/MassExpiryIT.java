@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dhuck.expiry.keys=1000000} runs the full size. The test prints the latency of the slowest write, which is
  * meaningful only on an idle host.
  */
-@Tag("ci")
+@Tag("long")
 class MassExpiryIT {
     private static final boolean IS_FULL_SIZE = System.getProperty("huck.expiry.keys") != null;
     private static final int KEYS = Integer.getInteger("huck.expiry.keys", 10_000);

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a switch, a promotion and an export leave nothing behind unnoticed, and what clients of the old cluster get. */
-@Tag("ci")
+@Tag("long")
 class SwitchoverIT {
     private static final int INCOMPLETE = 4;
 

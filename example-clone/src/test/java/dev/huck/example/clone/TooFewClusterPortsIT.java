@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that no node runs with a cluster port for several shards, at which a client's {@code SCAN} would miss keys. */
-@Tag("ci")
+@Tag("long")
 class TooFewClusterPortsIT {
     @TempDir
     Path folder;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests transactions and {@code WAIT} while nodes are killed or paused. */
-@Tag("ci")
+@Tag("long")
 class TransactionFailoverIT {
     @AutoClose
     private static ClusterProcesses cluster;

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Kills a node while most of the reply to a pop is still unsent. */
 @Timeout(180)
-@Tag("ci")
+@Tag("long")
 class UnsentPopReplyCrashIT {
     /** An element that is much larger than the socket buffers. */
     static final String JOB = "x".repeat(12 << 20);

@@ -6,7 +6,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("ci")
+@Tag("long")
 class TimeSeriesStormTest {
     /** The time at which simulated clusters start. */
     private static final long START = 1_700_000_000 * Series.SECOND;

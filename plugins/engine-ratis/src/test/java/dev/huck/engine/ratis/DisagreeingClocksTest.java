@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a time which no majority of the clocks confirms ends nothing early, with real nodes of both engines. */
-@Tag("ci")
+@Tag("long")
 class DisagreeingClocksTest {
     private static final Duration OUTAGE = Duration.ofDays(2);
     private static final long HOUR = 3_600;

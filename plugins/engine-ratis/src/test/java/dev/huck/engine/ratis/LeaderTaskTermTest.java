@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the term of a leader task stays a fencing token when its group is replaced, on both engines. */
-@Tag("ci")
+@Tag("long")
 class LeaderTaskTermTest {
     @TempDir
     Path folder;

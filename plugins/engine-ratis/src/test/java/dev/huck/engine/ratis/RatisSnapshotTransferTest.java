@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a stopped learner that lacks entries which the leader has purged. The state is in the heap. */
-@Tag("ci")
+@Tag("long")
 @Timeout(200)
 class RatisSnapshotTransferTest {
     private static final int WRITES = 10;

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what a restored cluster may do, which restores its directories accept, and which users it has, on both engines. */
-@Tag("ci")
+@Tag("long")
 class RestoredClusterTest {
     @TempDir
     Path folder;

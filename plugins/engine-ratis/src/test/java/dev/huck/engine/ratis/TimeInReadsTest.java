@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that the time of a typed service's reads advances on a quiet cluster, with real nodes of both engines. */
-@Tag("ci")
+@Tag("long")
 class TimeInReadsTest {
     @TempDir
     Path folder;

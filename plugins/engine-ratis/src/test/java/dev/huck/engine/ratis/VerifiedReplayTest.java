@@ -48,7 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A changed program does not change what earlier writes have done, if the machine's replay is verified. */
-@Tag("ci")
+@Tag("long")
 class VerifiedReplayTest {
     private static final String OTHER_RESULT = "had another result when it was first applied";
     private static final String OTHER_FEES = "left another value in 'fees'";
@@ -122,7 +122,6 @@ class VerifiedReplayTest {
         }
 
         @Test
-        @Tag("long")
         void restartLoopDoesNotFillTheBackupFolder() throws IOException {
             Path backups = startWithBackups();
             for (int count = 2; count <= 10; count++) {
@@ -332,7 +331,6 @@ class VerifiedReplayTest {
     }
 
     @Nested
-    @Tag("long")
     final class OnRatis extends Cases {
         OnRatis() {
             super("ratis");

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that empty node processes, all started with the same options, bootstrap exactly one cluster. */
-@Tag("ci")
+@Tag("long")
 class ClusterBootstrapIT {
     /** The number of bootstraps; for more, set {@code -Dhuck.it.forming=100}. */
     private static final int STARTS = TestScale.of("huck.it.forming", 1, 10);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests clients that connect only to followers, which forward commands to the leader or answer reads themselves. */
 @Timeout(180)
-@Tag("ci")
+@Tag("long")
 class CommandForwardingIT {
     private static final int CLIENTS = 4;
     private static final int PIPELINE_DEPTH = 8;

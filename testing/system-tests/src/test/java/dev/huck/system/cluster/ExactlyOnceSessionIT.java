@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that each increment is applied exactly once when session clients retry while leaders are killed. */
-@Tag("ci")
+@Tag("long")
 class ExactlyOnceSessionIT {
     /** The minimum number of increments; the clients continue until the last killed leader has restarted. */
     private static final int INCREMENTS = Integer.getInteger("huck.it.increments", 1_000);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
-@Tag("ci")
+@Tag("long")
 class LogCompressionIT {
     private static final int LENGTH = 4 << 20;
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes without a peer secret prove a password to each other. The nodes run in this process, and use the real transport. */
 @Timeout(300)
-@Tag("ci")
+@Tag("long")
 class PeerPasswordIT {
     private static final String OLD = "the old password";
     private static final String NEW = "the new password";

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that malformed input adds little to the memory of a node that runs with the launcher's default JVM flags. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Tag("ci")
+@Tag("long")
 class DefaultJvmFlagsMemoryIT {
     private static final long MAX_GROWTH_BYTES = 64L << 20;
     private static final int CLIENTS = 100;

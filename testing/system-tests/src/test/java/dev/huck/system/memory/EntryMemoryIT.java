@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Sends single writes that produce several times the heap in messages, signals, monitor lines and replies. */
-@Tag("ci")
+@Tag("long")
 @Timeout(300)
 class EntryMemoryIT {
     private static final String LONG_KEY = "{a}" + "k".repeat(20_000);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * with that data. {@link DataOutgrowsHeapIT} runs the tests of data in all layouts.
  */
 @Timeout(120)
-@Tag("ci")
+@Tag("long")
 class FullHeapIT {
     private static final String SMALL_HEAP_FLAGS = NodeProcess.FAST_START_JVM_FLAGS + " -Xmx64m";
     private static final String VALUE = "v".repeat(200_000);

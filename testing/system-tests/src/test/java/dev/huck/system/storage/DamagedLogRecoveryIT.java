@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that nodes whose logs were damaged while they were down still start, and that the cluster loses no data. */
-@Tag("ci")
+@Tag("long")
 class DamagedLogRecoveryIT {
     private static final String MARK = "a value that is found again in a file";
     private static final int KEYS = 3_000;
@@ -129,7 +129,6 @@ class DamagedLogRecoveryIT {
 
     @ParameterizedTest
     @EnumSource(names = {"SHARDS", "OWN_GROUP"})
-    @Tag("long")
     void groupsLoseNothingWhenEachNodeHasADifferentCorruptEntry(Layout layout) throws Exception {
         recoversFromCorruptEntries(layout, "segment");
     }
@@ -220,7 +219,6 @@ class DamagedLogRecoveryIT {
 
     @ParameterizedTest
     @MethodSource("unreadableStores")
-    @Tag("long")
     void lmdbAndChronicleNodesRecoverFromReadErrors(String backend) throws Exception {
         recoversFromReadErrors(backend);
     }
@@ -275,14 +273,12 @@ class DamagedLogRecoveryIT {
 
     @ParameterizedTest
     @MethodSource("lmdbDamages")
-    @Tag("long")
     void nodeRecoversFromTruncatedOrMissingLmdbFile(LogFileDamage damage) throws Exception {
         recoversFrom(Layout.ONE_GROUP, damage);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"SHARDS", "OWN_GROUP"})
-    @Tag("long")
     void replicaOfAGroupRecoversFromAMissingSegmentFile(Layout layout) throws Exception {
         recoversFrom(layout, LogFileDamage.SEGMENT_MISSING);
     }

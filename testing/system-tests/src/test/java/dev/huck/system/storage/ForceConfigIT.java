@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Tests {@code bin/huck-log force-config}, which turns one node of a stuck three-node cluster into a new single-node
  * cluster.
  */
-@Tag("ci")
+@Tag("long")
 class ForceConfigIT {
     private static final Path PROGRAM = RepositoryPaths.bin("huck-log");
     private static final Pattern ADVICE = Pattern.compile("huck-log force-config --before (\\S+) DIR");
@@ -76,7 +76,6 @@ class ForceConfigIT {
 
     @ParameterizedTest
     @EnumSource(names = {"SHARDS", "OWN_GROUP"})
-    @Tag("long")
     void oneRunForcesAllGroupsOfTheSurvivor(Layout layout) throws Exception {
         recoverFromOneSurvivor(layout);
     }
@@ -135,7 +134,6 @@ class ForceConfigIT {
 
     /** Follows the manual after three of five nodes are lost. Each group's name says which of its replicas survive. */
     @Test
-    @Tag("long")
     void onlyGroupsWithoutAQuorumAreForcedAndEachOnOneNode() throws Exception {
         try (ClusterProcesses cluster = new ClusterProcesses(folder).grow(5)) {
             List<NodeProcess> nodes = List.copyOf(cluster.nodes());
@@ -235,7 +233,6 @@ class ForceConfigIT {
     }
 
     @Test
-    @Tag("long")
     void forceConfigDropsAScriptThatStallsAllNodesAndKeepsAcknowledgedWrites() throws Exception {
         // Lua hashes a number by the sum of its two halves, so all these table keys collide, and each insertion is
         // slower than the last.

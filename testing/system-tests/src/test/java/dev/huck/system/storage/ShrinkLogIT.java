@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the space of log entries is freed: by RAFTSHRINKLOG, and when the logs of a node exceed its budget. */
-@Tag("ci")
+@Tag("long")
 class ShrinkLogIT {
     private static final int KEYS = 20;
     private static final String VALUE = "v".repeat(500_000);
@@ -35,14 +35,12 @@ class ShrinkLogIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"lmdb", "chronicle"})
-    @Tag("long")
     void raftShrinkLogFreesSpaceOnLmdbAndChronicle(String backend, @TempDir Path folder) throws Exception {
         check(Layout.ONE_GROUP, backend, folder);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"SHARDS", "OWN_GROUP"})
-    @Tag("long")
     void raftShrinkLogFreesSpaceOfTheSelectedGroup(Layout layout, @TempDir Path folder) throws Exception {
         check(layout, "segment", folder);
     }
@@ -91,7 +89,6 @@ class ShrinkLogIT {
     /** Two intervals and the tail are 32 MB. Each shard alone would keep at least one interval, which makes 96 MB. */
     @ParameterizedTest
     @EnumSource(Engine.class)
-    @Tag("long")
     void twelveShardsShareTheLogSpaceOfOneGroup(Engine engine, @TempDir Path folder) throws Exception {
         try (ClusterProcesses cluster =
                 engine.cluster(folder, "--shards", "12", "--snapshot-every", "8mb", "--max-command", "1mb")) {

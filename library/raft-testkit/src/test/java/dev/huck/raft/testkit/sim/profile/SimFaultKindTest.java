@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the simulator really injects every kind of fault, because a fault that never happens finds no bugs. */
-@Tag("ci")
+@Tag("long")
 class SimFaultKindTest {
     private static final int SEEDS = 250;
 
