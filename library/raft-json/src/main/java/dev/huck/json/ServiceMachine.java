@@ -251,6 +251,12 @@ abstract class ServiceMachine
     }
 
     @Override
+    public final boolean hasUndone(Throwable thrown) {
+        TableState tables = executor.tables();
+        return tables != null && tables.hasUndone(thrown);
+    }
+
+    @Override
     public final void tickDropped(WriteContext context) {
         executor.tickDropped(context);
     }

@@ -48,6 +48,10 @@ final class TableState {
     private int droppedVersion;
 
     private long fieldSignalDue = Long.MAX_VALUE;
+
+    /** What the last write has thrown, if it was undone for that. */
+    private @Nullable Throwable undone;
+
     private volatile boolean isTransactional;
     private volatile boolean isFull;
 
@@ -287,12 +291,13 @@ final class TableState {
         long bytesBefore = isFull ? bytes() + timers.queue().estimatedBytes() : 0;
         @Nullable Object[] before = new Object[variables.length];
         Arrays.setAll(before, i -> variables[i].get(service));
+        undone = null;
         transaction.begin(context, call.maxWait != null);
-        boolean isKept = false;
         try {
             RuntimeException failure = failureOf(work);
             transaction.requireNotAborted();
             if (waits(call, context, topic)) {
+                rollBack(before);
                 return false;
             } else if (failure != null) {
                 throw failure;
@@ -301,11 +306,19 @@ final class TableState {
                     && bytes() + timers.queue().estimatedBytes() + addedBytes.getAsLong() > bytesBefore) {
                 throw new RefusalException(RefusalException.FULL);
             }
-            isKept = true;
-        } finally {
-            end(isKept, before, context);
+        } catch (RuntimeException | Error e) {
+            rollBack(before);
+            undone = e;
+            throw e;
         }
+        commit(before, context);
         return true;
+    }
+
+    /** A full stack or heap may have interrupted the change of a tree, which can't be undone. */
+    @SuppressWarnings("ReferenceEquality") // The same exception, and not an equal one.
+    boolean hasUndone(Throwable thrown) {
+        return thrown == undone && !(thrown instanceof VirtualMachineError);
     }
 
     private void runWithoutUndo(Work work) throws IOException {
@@ -341,14 +354,14 @@ final class TableState {
         return context.await(call.wait.compareTo(limit) < 0 ? call.wait : limit, topics.toArray(byte[][]::new));
     }
 
-    private void end(boolean isKept, @Nullable Object[] before, WriteContext context) {
-        if (!isKept) {
-            transaction.rollBack();
-            for (int i = 0; i < variables.length; i++) {
-                variables[i].set(service, before[i]);
-            }
-            return;
+    private void rollBack(@Nullable Object[] before) {
+        transaction.rollBack();
+        for (int i = 0; i < variables.length; i++) {
+            variables[i].set(service, before[i]);
         }
+    }
+
+    private void commit(@Nullable Object[] before, WriteContext context) {
         transaction.commit();
         if (variables.length > 0 && context.isAwaited(Transaction.ANY_CALL) && hasChanged(before)) {
             context.signalAll(Transaction.FIELDS);

@@ -33,10 +33,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests transactions, concurrent reads and waiting calls on nodes. */
 @Timeout(120)
@@ -234,6 +237,78 @@ class TableClusterTest {
                     client.feed(String.class).read(0, 10, Duration.ZERO).stream()
                             .map(FeedEvent::value)
                             .toList());
+        }
+    }
+
+    interface Letters {
+        @Write
+        CompletionStage<Long> add(String letter);
+
+        @Read
+        String all();
+    }
+
+    static final class Asserting implements Letters {
+        static final AtomicInteger INSTANCES = new AtomicInteger();
+
+        private final Table<Long, String> letters = Table.create();
+        private long count;
+
+        Asserting() {
+            INSTANCES.incrementAndGet();
+        }
+
+        @Override
+        public CompletionStage<Long> add(String letter) {
+            letters.put(++count, letter + CallContext.write().now().getNano() % 10);
+            assertFalse(letter.equals("!"), "planned");
+            return CompletableFuture.completedFuture(count);
+        }
+
+        @Override
+        public String all() {
+            return String.join("", letters.values()).replaceAll("\\d", "");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("ci")
+    void errorDropsAWriteWithoutARebuild(boolean isMemberSilent) {
+        try (TestCluster cluster = TestCluster.of(3, () -> Machines.of(Letters.class, new Asserting()))
+                .start()) {
+            int leader = cluster.leader();
+            int follower = (leader + 1) % 3;
+            Letters letters = cluster.node(leader).client().as(Letters.class, MINUTE);
+            letters.add("a").toCompletableFuture().join();
+            cluster.send("raft", "compare").orThrow();
+            if (isMemberSilent) {
+                cluster.kill(follower);
+            }
+            int instances = Asserting.INSTANCES.get();
+
+            List<CompletableFuture<Long>> pipelined = Stream.of("b", "!", "c", "!", "d")
+                    .map(letter -> letters.add(letter).toCompletableFuture())
+                    .toList();
+            assertEquals(
+                    List.of("2", "dropped", "3", "dropped", "4"),
+                    pipelined.stream()
+                            .map(call -> call.handle((count, failure) -> failure == null
+                                            ? count.toString()
+                                            : failure.toString().replaceAll(".*(dropped).*", "$1"))
+                                    .join())
+                            .toList());
+            assertEquals(instances, Asserting.INSTANCES.get());
+
+            // This node replays the entries, and so its times and results are compared with those of the others.
+            if (!isMemberSilent) {
+                cluster.kill(follower);
+            }
+            cluster.restart(follower);
+            assertEquals(
+                    "abcd",
+                    cluster.node(follower).client().as(Letters.class, MINUTE).all());
+            cluster.send("raft", "compare").orThrow();
         }
     }
 

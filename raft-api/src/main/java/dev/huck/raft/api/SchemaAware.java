@@ -121,6 +121,16 @@ public interface SchemaAware {
         return Optional.empty();
     }
 
+    /**
+     * Whether the last write has changed nothing although it has thrown an error. The node can then drop that write without a rebuild.
+     *
+     * @param thrown what the write has thrown
+     * @return false by default
+     */
+    default boolean hasUndone(Throwable thrown) {
+        return false;
+    }
+
     /** The most commands of one tick whose outcomes are recorded. */
     int MAX_TIMERS_PER_TICK = 128;
 

@@ -87,6 +87,7 @@ final class EntryApplier implements EntryExecutor.Listener {
      *     operation
      */
     void apply(LogEntry entry, @Nullable ClientRequest @Nullable [] operations) {
+        boolean isResumed = failedSteps.resumeAt(entry);
         if (state.outOfServiceError() != null || entry.index() != state.index() + 1) {
             if (entry.index() > state.index() && (failedSteps.isAwaitingDecision() || !awaitingReplay.isEmpty())) {
                 awaitingReplay.keep(entry.index(), operations, 0);
@@ -103,11 +104,13 @@ final class EntryApplier implements EntryExecutor.Listener {
         }
         @Nullable ClientRequest[] local = operations == null ? awaitingReplay.take(entry.index()) : operations;
         localOperations = local;
-        completedCommands = 0;
-        compareCommand = null;
+        if (!isResumed) {
+            completedCommands = 0;
+            compareCommand = null;
+        }
         times.pause();
         try {
-            if (executor.execute(entry)) {
+            if (isResumed ? executor.resume(entry) : executor.execute(entry)) {
                 finishEntry(entry);
             } else {
                 awaitingReplay.keep(entry.index(), local, completedCommands);
@@ -117,7 +120,7 @@ final class EntryApplier implements EntryExecutor.Listener {
                 awaitingReplay.failAsUnknown(entry.index(), local);
                 throw incompatible;
             }
-            if (failedSteps.onFault(e, entry)) {
+            if (failedSteps.onFault(e, entry, executor.canResume())) {
                 awaitingReplay.keep(entry.index(), local, completedCommands);
             } else {
                 awaitingReplay.failAsUnknown(entry.index(), local);

@@ -52,6 +52,9 @@ final class EntryExecutor {
     private final Listener listener;
     private final VersionRange versions;
 
+    /** The command that the state machine has undone after a fault, with which the entry can continue; -1 for none. */
+    private int undoneOrdinal = -1;
+
     /** @param context the context that is reused for all commands */
     EntryExecutor(
             ReplicatedState state,
@@ -78,6 +81,7 @@ final class EntryExecutor {
      * @throws StateMachineFault if the state can't be trusted any more
      */
     boolean execute(LogEntry entry) throws StateMachineFault {
+        undoneOrdinal = -1;
         if (entry.term() != state.term()) {
             // A new leader does not know which blocked clients are still connected.
             listener.onNewTerm(entry);
@@ -93,7 +97,7 @@ final class EntryExecutor {
                 case LogEntryCodec.CONFIGURATION ->
                     configure(LogEntryCodec.configuration(entry.index(), entry.payload()));
                 case LogEntryCodec.COMMANDS -> {
-                    if (!runCommands(entry)) {
+                    if (!runCommands(entry, beginCommands(entry), -1)) {
                         return false;
                     }
                     nanos = context.nanos();
@@ -103,9 +107,42 @@ final class EntryExecutor {
                             "an entry has type " + type + ", written by a newer version of Huck; update this node"));
             }
         } catch (StateMachineFault e) {
-            context.abandon();
-            throw e;
+            throw abandon(e);
         }
+        end(entry, nanos);
+        return true;
+    }
+
+    /** Whether the last fault has left the state as it was before one of the entry's commands. */
+    boolean canResume() {
+        return undoneOrdinal >= 0;
+    }
+
+    /** Like {@link #execute}, but begins with the command that was undone. */
+    boolean resume(LogEntry entry) throws StateMachineFault {
+        int first = undoneOrdinal;
+        undoneOrdinal = -1;
+        writes.policies().repeatStep();
+        try {
+            if (!runCommands(entry, LogEntryCodec.reader(entry.payload()), first)) {
+                return false;
+            }
+        } catch (StateMachineFault e) {
+            throw abandon(e);
+        }
+        end(entry, context.nanos());
+        return true;
+    }
+
+    /** An undone command has no effects left, and the entry's later messages must keep their numbers. */
+    private StateMachineFault abandon(StateMachineFault fault) {
+        if (!canResume()) {
+            context.abandon();
+        }
+        return fault;
+    }
+
+    private void end(LogEntry entry, long nanos) throws StateMachineFault {
         try {
             writes.outcomes().endEntry(entry);
         } catch (IncompatibleProgramException e) {
@@ -114,7 +151,6 @@ final class EntryExecutor {
         state.setUnverifiedUntil(writes.outcomes().unverifiedUntil());
         state.applied(entry.index(), entry.term(), nanos);
         state.digest().applied(entry);
-        return true;
     }
 
     private void configure(Configuration configuration) throws StateMachineFault {
@@ -131,10 +167,9 @@ final class EntryExecutor {
         }
     }
 
-    private boolean runCommands(LogEntry entry) throws StateMachineFault {
+    private EntryCommandReader beginCommands(LogEntry entry) throws StateMachineFault {
         EntryCommandReader calls = LogEntryCodec.reader(entry.payload());
-        int version = state.configuration().machine();
-        context.version(version);
+        context.version(state.configuration().machine());
         // A read that runs just before the first command has this entry's time.
         TimeCorrection correction = state.advanceTime(entry.payload());
         context.time(state.clients().time());
@@ -145,18 +180,34 @@ final class EntryExecutor {
                 LogEntryCodec.stamp(entry.payload()),
                 LogEntryCodec.seed(entry.payload()),
                 state.readContext().appliedNanos());
-        int engineCommands = 0;
         if (correction != null) {
             correctTime(correction);
         }
+        return calls;
+    }
+
+    /** @param resumed the ordinal at which the context still stands; -1 to begin with the first command */
+    private boolean runCommands(LogEntry entry, EntryCommandReader calls, int resumed) throws StateMachineFault {
+        int version = context.version();
+        int engineCommands = 0;
         for (int ordinal = 0; next(calls); ordinal++) {
+            if (ordinal < resumed) {
+                continue;
+            }
             Command command = calls.command();
             if (version < versions.oldest() && (!calls.isEngineCommand() || InternalLogCommands.isTick(command))) {
                 throw new StateMachineFault(IncompatibleProgramException.versionDropped(
                         command, entry.index(), ordinal, version, versions));
             }
-            context.moveTo(ordinal);
-            listener.run(calls, context);
+            if (ordinal > resumed) {
+                context.moveTo(ordinal);
+            }
+            try {
+                listener.run(calls, context);
+            } catch (StateMachineFault e) {
+                undoneOrdinal = e.isUndone() ? ordinal : -1;
+                throw e;
+            }
             if (context.hasPendingEffects()) {
                 waker.processEffects(context);
                 listener.onEffectsProcessed();

@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 /**
  * Decides in the log whether a step that has thrown an {@link Error} is run or dropped, because the step may fail on
  * one node and not on another. The failed node stops applying, reports the failure in the log, and reads on until it
- * finds the first decision. Then it rebuilds its state machine.
+ * finds the first decision. Then it rebuilds its state machine, unless that has undone a write which is dropped or tried again.
  *
  * <ul>
  *   <li>A member that has completed the step answers a report with {@code RUN}.
@@ -67,6 +67,9 @@ public final class FailedStepResolver {
     private boolean isStarted;
 
     private @Nullable PendingDecision pending;
+
+    /** Whether the suspended state machine continues when it gets the interrupted entry again. */
+    private boolean isResumeDue;
 
     /** What this node knows about the step whose decision it awaits. */
     private static final class PendingDecision {
@@ -119,20 +122,32 @@ public final class FailedStepResolver {
 
     /** Whether this node reads entries without applying them, until it finds a decision. */
     public boolean isAwaitingDecision() {
-        return pending != null;
+        return pending != null || isResumeDue;
+    }
+
+    /** Returns the state machine to service if it waits for this entry. The caller must then finish the entry. */
+    public boolean resumeAt(LogEntry entry) {
+        if (!isResumeDue || !state.isSuspended() || entry.index() != state.index() + 1) {
+            return false;
+        }
+        isResumeDue = false;
+        state.resume();
+        return true;
     }
 
     /** Stops waiting, because the state machine was restored from a snapshot. */
     public void onStateReplaced() {
         pending = null;
+        isResumeDue = false;
     }
 
     /**
      * Handles a fault while an entry was applied, and takes the state machine out of service.
      *
+     * @param canResume whether the entry can continue with the failed step
      * @return true if the log decides the outcome; false if the node only rebuilds its state and tries again
      */
-    public boolean onFault(StateMachineFault fault, LogEntry entry) {
+    public boolean onFault(StateMachineFault fault, LogEntry entry, boolean canResume) {
         ApplyStep step = policies.current();
         Throwable thrown = fault.thrown();
         if (step.compareTo(firstUncompleted) > 0) {
@@ -151,13 +166,13 @@ public final class FailedStepResolver {
                         step.index(),
                         thrown.toString());
             }
-            awaitDecision(tried, entry);
+            awaitDecision(tried, entry, canResume);
             return true;
         }
         if (policy == Policy.NORMAL && isError) {
             if (state.configuration().protocol() >= MIN_PROTOCOL || dropsAtAnyProtocol) {
                 LOG.error("a command of entry {} has failed; the members decide its outcome", step.index(), thrown);
-                awaitDecision(new PendingDecision(step, thrown), entry);
+                awaitDecision(new PendingDecision(step, thrown), entry, canResume);
                 return true;
             }
             if (thrown instanceof StackOverflowError) {
@@ -189,7 +204,7 @@ public final class FailedStepResolver {
         } else if (command.kind() == Kind.FAILED && command.argument() == self && policy != Policy.RUN) {
             // This node has voted before a restart. The step may yet be dropped, so no client may see its effects.
             mayHaveApplied(entry.index());
-            awaitDecision(new PendingDecision(step, null), entry);
+            awaitDecision(new PendingDecision(step, null), entry, false);
             return false;
         } else if (command.kind() != Kind.DROP && policy != Policy.RUN && owedDecisions.add(step)) {
             inbox.schedule(0, () -> sendOwedDecision(step));
@@ -206,9 +221,14 @@ public final class FailedStepResolver {
         }
     }
 
-    private void awaitDecision(PendingDecision awaited, LogEntry entry) {
-        state.takeOutOfService("MACHINE a command has failed at index " + awaited.step.index()
-                + ", and the members are deciding its outcome; nothing was done, try again");
+    private void awaitDecision(PendingDecision awaited, LogEntry entry, boolean canResume) {
+        String error = "MACHINE a command has failed at index " + awaited.step.index()
+                + ", and the members are deciding its outcome; nothing was done, try again";
+        if (canResume) {
+            state.suspend(error);
+        } else {
+            state.takeOutOfService(error);
+        }
         pending = awaited;
         // Whatever causes the next rebuild, this node must not get past the step without a decision.
         policies.set(awaited.step, Policy.TRIAL, awaited.step.index());
@@ -219,7 +239,11 @@ public final class FailedStepResolver {
             inbox.schedule(awaited.isAfterTrial ? NEXT_TRIAL_NANOS : FIRST_TRIAL_NANOS, () -> {
                 if (pending == awaited) {
                     pending = null;
-                    rebuilder.failed(failure, awaited.step.index());
+                    if (state.isSuspended()) {
+                        requestResume();
+                    } else {
+                        rebuilder.failed(failure, awaited.step.index());
+                    }
                 }
             });
         }
@@ -276,12 +300,24 @@ public final class FailedStepResolver {
     }
 
     private void drop(ApplyStep step, long decidedAt) {
+        boolean canResume = pending != null && pending.step.equals(step) && state.isSuspended();
         LOG.warn(
-                "the members have dropped a failed command of entry {}; rebuilding the state without it", step.index());
+                "the members have dropped a failed command of entry {}{}",
+                step.index(),
+                canResume ? "" : "; rebuilding the state without it");
         pending = null;
         owedDecisions.remove(step);
         policies.set(step, Policy.DROP, decidedAt);
-        rebuilder.rebuildBefore(step.index());
+        if (canResume) {
+            requestResume();
+        } else {
+            rebuilder.rebuildBefore(step.index());
+        }
+    }
+
+    private void requestResume() {
+        isResumeDue = true;
+        rebuilder.requestInterruptedEntry();
     }
 
     private void sendUntilDecided(PendingDecision awaited) {

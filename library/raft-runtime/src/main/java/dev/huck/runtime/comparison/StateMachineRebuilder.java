@@ -105,6 +105,11 @@ public final class StateMachineRebuilder {
         inbox.execute(this::rebuild);
     }
 
+    /** Asks for the entries from the one in which the state machine was suspended. */
+    void requestInterruptedEntry() {
+        replicator.machineResumed(state.index(), requestedIndex);
+    }
+
     /** Reports a divergence between this node and other members to the replicator. */
     public void onDivergence(StateDivergence divergence) {
         boolean again = divergenceIndex != 0 && (divergence.index() == divergenceIndex || !divergence.exact());

@@ -67,6 +67,11 @@ public interface Replicator {
      */
     void machineRestarted(long appliedIndex, long requestedIndex);
 
+    /** Like {@link #machineRestarted}, for a state machine that has kept its state. */
+    default void machineResumed(long appliedIndex, long requestedIndex) {
+        machineRestarted(appliedIndex, requestedIndex);
+    }
+
     /**
      * Reports that the state of this node differs from the state of other members. Only for an engine with peer messages.
      *

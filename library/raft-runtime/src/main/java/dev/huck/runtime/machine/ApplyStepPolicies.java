@@ -49,6 +49,11 @@ public final class ApplyStepPolicies {
         return decisions.isEmpty() ? Policy.NORMAL : of(current());
     }
 
+    /** Lets the step that was begun last begin again. */
+    public void repeatStep() {
+        number--;
+    }
+
     /** Returns the number of the step that was begun last. */
     int currentNumber() {
         return number;

@@ -51,6 +51,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     private volatile int restores;
     private volatile @Nullable String outOfServiceError;
     private Consumer<AclUserTable> largeRestoreListener = users -> {};
+    private boolean isSuspended;
     private long index;
     private long term;
     private volatile long stamp;
@@ -112,6 +113,24 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     /** Takes the current instance out of service: it serves no more reads and applies no more entries. */
     public void takeOutOfService(String error) {
         outOfServiceError = error;
+        isSuspended = false;
+    }
+
+    /** Takes an intact instance out of service in the middle of an entry. */
+    public void suspend(String error) {
+        outOfServiceError = error;
+        isSuspended = true;
+    }
+
+    /** Whether the instance can {@link #resume}, because nothing has replaced or damaged it since it was suspended. */
+    public boolean isSuspended() {
+        return isSuspended;
+    }
+
+    /** Returns a suspended instance to service. The caller must finish the interrupted entry at once. */
+    public void resume() {
+        outOfServiceError = null;
+        isSuspended = false;
     }
 
     /** Returns the index of the last completely applied entry. */
@@ -268,6 +287,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
      * @throws IOException if the state machine or the disk failed; the current instance must not serve any more
      */
     public void restoreNewest() throws IOException {
+        isSuspended = false;
         DiskStateKeeper disk = machines.disk();
         if (disk != null) {
             install(machine, disk.load(snapshots, this::onClientsRestored));

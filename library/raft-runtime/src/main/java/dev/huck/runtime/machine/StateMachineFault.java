@@ -7,10 +7,21 @@ package dev.huck.runtime.machine;
 public final class StateMachineFault extends Exception {
     private static final long serialVersionUID = 1;
     private final Throwable thrown;
+    private final boolean isUndone;
 
     public StateMachineFault(Throwable thrown) {
+        this(thrown, false);
+    }
+
+    StateMachineFault(Throwable thrown, boolean isUndone) {
         super(thrown);
         this.thrown = thrown;
+        this.isUndone = isUndone;
+    }
+
+    /** Whether the state is as it was before the write that has failed. */
+    public boolean isUndone() {
+        return isUndone;
     }
 
     /** Returns the fault that ends a trial of a step, whose effects must be discarded although it has not failed. */

@@ -170,7 +170,8 @@ public final class WriteExecutor {
             return;
         } catch (Throwable e) {
             // An Error or I/O exception has its cause outside the state, so other nodes may not fail.
-            throw new StateMachineFault(e);
+            // A wrapper may have state of its own, so the machine itself is asked, and not its capability.
+            throw new StateMachineFault(e, machine instanceof SchemaAware service && service.hasUndone(e));
         }
         if (!isDeclared) {
             requireResult(machine, command, context, null);

@@ -193,6 +193,11 @@ final class RaftReplicator implements Replicator {
     @Override
     public void machineRestarted(long appliedIndex, long restoreIndex) {
         group.observer.machineRebuilt(appliedIndex);
+        machineResumed(appliedIndex, restoreIndex);
+    }
+
+    @Override
+    public void machineResumed(long appliedIndex, long restoreIndex) {
         group.mailbox.post(new RaftEvent.StateMachineRebuilt(appliedIndex, restoreIndex));
     }
 
