@@ -1,0 +1,100 @@
+package dev.huck.bench.parts;
+
+import dev.huck.bench.baseline.ScratchFolder;
+import dev.huck.client.HuckClient;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/** The processes of a typed service's nodes, with the JVM's default flags. */
+final class ServiceCluster implements AutoCloseable {
+    private final Class<?> mainClass;
+    private final String heap;
+    private final ScratchFolder scratch = BenchmarkTempFolders.createEmpty();
+    private final Map<Integer, Process> nodes = new HashMap<>();
+    private final List<Integer> ports = new ArrayList<>();
+
+    ServiceCluster(Class<?> mainClass, String heap) throws IOException {
+        this.mainClass = mainClass;
+        this.heap = heap;
+    }
+
+    static int freePort() throws IOException {
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return free.getLocalPort();
+        }
+    }
+
+    HuckClient connect() {
+        return HuckClient.connect(address(0));
+    }
+
+    private String address(int number) {
+        return "127.0.0.1:" + ports.get(number);
+    }
+
+    /** Starts a node, and returns the seconds until it is ready. */
+    double start(int number) throws IOException, InterruptedException {
+        if (number == ports.size()) {
+            ports.add(freePort());
+        }
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx" + heap,
+                "-cp",
+                System.getProperty("java.class.path"),
+                mainClass.getName(),
+                "-a",
+                address(number),
+                "-d",
+                scratch.folder().resolve("node" + number).toString()));
+        if (number > 0) {
+            command.addAll(List.of("-j", address(0)));
+        }
+        long start = System.nanoTime();
+        Path log = scratch.folder().resolve("node" + number + ".log");
+        Process node = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        nodes.put(number, node);
+        while (!isReady(ports.get(number))) {
+            if (node.waitFor(100, TimeUnit.MILLISECONDS)) {
+                throw new IllegalStateException("a node has ended: " + Files.readString(log));
+            }
+        }
+        return (System.nanoTime() - start) / 1e9;
+    }
+
+    private static boolean isReady(int port) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.getOutputStream().write("RAFT READY\r\n".getBytes(StandardCharsets.US_ASCII));
+            return socket.getInputStream().read() == '+';
+        } catch (IOException notListening) {
+            return false;
+        }
+    }
+
+    /** Stops a node cleanly. */
+    void stop(int number) throws InterruptedException {
+        Process node = Objects.requireNonNull(nodes.get(number));
+        node.destroy();
+        node.waitFor();
+    }
+
+    @Override
+    public void close() throws IOException {
+        nodes.values().forEach(node -> node.destroyForcibly().onExit().join());
+        scratch.close();
+    }
+}
