@@ -47,6 +47,10 @@
       <groupId>com.fasterxml.jackson.datatype</groupId>
       <artifactId>jackson-datatype-jsr310</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm-analysis</artifactId>
+    </dependency>
     <!-- Used only for classes that are written in Kotlin, whose application brings these libraries. -->
     <dependency>
       <groupId>org.jetbrains.kotlin</groupId>

@@ -10,6 +10,9 @@ module dev.huck.json {
     requires com.fasterxml.jackson.datatype.jdk8;
     requires com.fasterxml.jackson.datatype.jsr310;
     requires jdk.unsupported;
+    requires org.objectweb.asm;
+    requires org.objectweb.asm.tree;
+    requires org.objectweb.asm.tree.analysis;
     requires org.slf4j;
     requires static kotlin.reflect;
     requires static kotlin.stdlib;

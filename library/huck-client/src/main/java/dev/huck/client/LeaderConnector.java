@@ -113,12 +113,22 @@ final class LeaderConnector {
         return second;
     }
 
-    /** Checks whether a node answers {@code PING} on a separate connection. */
+    /**
+     * Checks on a separate connection whether a node still makes progress. It does not if it is silent, or if it is not ready and
+     * follows another leader, as it does when a command blocks its state machine.
+     */
     CompletionStage<Boolean> isAlive(String address) {
-        return open(address)
-                .thenCompose(
-                        node -> withTimeout(node, node.send("PING")).whenComplete((reply, failure) -> node.close()))
-                .handle((reply, failure) -> failure == null);
+        return openInGroup(address)
+                .thenCompose(node -> withTimeout(
+                                node,
+                                node.send("RAFT", "READY")
+                                        .thenCombine(
+                                                findOtherLeader(node),
+                                                (ready, leader) -> leader.isEmpty()
+                                                        || !ReplyClassifier.code(ready)
+                                                                .equals("NOTREADY")))
+                        .whenComplete((isAlive, failure) -> node.close()))
+                .exceptionally(failure -> false);
     }
 
     /** Opens a connection and selects the group. The nodes are fetched first, because a group knows only its own. */

@@ -22,9 +22,11 @@ final class ReplyClassifier {
         return new Answer(new Result.Error("UNKNOWN " + why + ": the command may have been executed"), Outcome.UNKNOWN);
     }
 
-    /** Whether the command was refused for a temporary reason, or for a reason specific to the node that refused it. */
+    /** Whether the command was refused for a temporary reason, or for a reason specific to the node that refused it.
+     * A full session has room only when its command is sent again with a later acknowledgement. */
     static boolean isRetryable(Answer answer) {
         return answer.outcome() == Outcome.REFUSED
+                && !ReservedErrors.isSessionFull(message(answer))
                 && switch (code(answer.result())) {
                     case "TRY", "MOVED", "READONLY", "CLUSTERDOWN", "LOADING", "MACHINE", "BUSY" -> true;
                     default -> false;

@@ -147,6 +147,31 @@ class FeedTest {
     }
 
     @Test
+    void feedKeepsWhatANamedConsumerLacksAndThenRefusesWrites() throws Exception {
+        start(1);
+        Feed<byte[]> feed = remote("default").feed();
+        feed.retain(1_024);
+        feed.commit("relay", 0);
+        cluster.send("emit", 10).orThrow();
+        await().until(() -> cluster.send("raft", "health").toString().contains("the consumer 'relay' has not read"));
+        assertEquals(99, cluster.send("emit", 89).asLong());
+        cluster.node(0).snapshot().toCompletableFuture().get();
+        cluster.kill(0);
+        cluster.restart(0);
+        assertRefused("FEEDFULL 'emit'", () -> cluster.send("emit", 1).orThrow());
+
+        List<FeedEvent<byte[]>> kept = feed.read(0, 1_000, Duration.ZERO);
+        assertEquals(LongStream.rangeClosed(1, 99).boxed().toList(), numbers(kept));
+        feed.commit("relay", kept.get(97).position());
+        assertEquals(150, cluster.send("emit", 51).asLong());
+        assertRefused("RAFT FEED FORGET", () -> cluster.send("emit", 1).orThrow());
+        feed.forget("relay");
+        feed.commit("late", 0);
+        assertEquals(250, cluster.send("emit", 100).asLong());
+        assertEquals(251, cluster.send("emit", 1).asLong());
+    }
+
+    @Test
     void consumerThatIsTooLateIsToldAndCanSkip() throws Exception {
         start(1);
         Feed<byte[]> feed = remote("default").feed();

@@ -112,6 +112,9 @@ public abstract class StandaloneWriteContext implements RedisWriteContext {
     }
 
     @Override
+    public void admitEvents(String write) {}
+
+    @Override
     public long emit(byte[] event) {
         throw new IllegalStateException("there is no feed outside of a node");
     }

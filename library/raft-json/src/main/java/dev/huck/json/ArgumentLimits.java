@@ -15,6 +15,7 @@ import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -46,6 +47,15 @@ final class ArgumentLimits {
     private static final Set<Class<?>> READ_FROM_SECONDS =
             Set.of(Duration.class, Instant.class, OffsetDateTime.class, ZonedDateTime.class);
     private static final Set<Class<?>> CHECKED_AS_VALUES = Set.of(YearMonth.class, ZoneId.class, ZonedDateTime.class);
+
+    private static final ClassValue<List<Field>> NUMBERS = new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> record) {
+            return StoredNames.fields(record).stream()
+                    .filter(field -> field.getType().isPrimitive() && field.getType() != boolean.class)
+                    .toList();
+        }
+    };
 
     private ArgumentLimits() {}
 
@@ -94,9 +104,11 @@ final class ArgumentLimits {
         return collisions;
     }
 
-    /** Jackson would give a Kotlin property zero or null, although its type allows no missing value. */
+    /** Jackson would give a number zero, and a Kotlin property null, although its type allows no missing value. */
     private static void checkNonNull(Class<?> type, JsonNode object) {
-        for (Field field : KotlinClass.of(type).nonNullFields()) {
+        for (Field field : type.isRecord() && !KotlinClass.isKotlin(type)
+                ? NUMBERS.get(type)
+                : KotlinClass.of(type).nonNullFields()) {
             JsonNode value = object.path(object.has(field.getName()) ? field.getName() : StoredNames.of(field));
             if (value.isNull()
                     || (value.isMissingNode()

@@ -127,7 +127,7 @@ public final class CallContext {
      * <p>The timer is part of the replicated state, so the call runs once, whatever restarts and leader changes come in
      * between. Timers run in order of their times and then their ids. The call's result is discarded; if it throws an
      * exception, the nodes log that, and do not repeat the call. If the write that has
-     * scheduled it throws an exception afterwards, the timer is undone in a service with tables, and stays in any other.
+     * scheduled it is undone, so is the timer.
      *
      * <p>A service without tables can have 250,000 pending timers, with 32 MiB of their commands. The write that reaches this limit still
      * finishes. Further calls of its method are refused before they begin, until there is room again.
@@ -193,7 +193,10 @@ public final class CallContext {
      */
     public static Stream<Timer> timers() {
         Invocation call = call();
-        return call.executor.timers().list(call.timers, call.read.leadNanos());
+        ServiceTimers timers = call.executor.timers();
+        return call.write == null
+                ? timers.list(call.timers, call.read.leadNanos())
+                : timers.listRepeatably(call.timers, call.read.leadNanos());
     }
 
     /**

@@ -7,7 +7,10 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.WriteHandler;
 import dev.huck.raft.api.redis.RedisApplier;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
@@ -21,7 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Commands<S> {
     private final S state;
+    private final JsonWrites writes;
     private final CommandTable.Builder table = CommandTable.builder();
+    private final List<Class<?>> handlers = new ArrayList<>();
     private TickSchedule ticks = TickSchedule.NONE;
 
     /**
@@ -98,8 +103,9 @@ public final class Commands<S> {
         void run(S state, ReadContext context, Command command, Reply reply);
     }
 
-    Commands(S state) {
+    Commands(S state, JsonWrites writes) {
         this.state = state;
+        this.writes = writes;
     }
 
     /**
@@ -110,6 +116,7 @@ public final class Commands<S> {
      * @return this
      */
     public Commands<S> write(String syntax, Change<S> change) {
+        handlers.add(change.getClass());
         return write(syntax, (current, context, command, reply) -> reply.value(change.run(current, context, command)));
     }
 
@@ -122,11 +129,7 @@ public final class Commands<S> {
      */
     public Commands<S> write(String syntax, ReplyingChange<S> change) {
         CommandSpec spec = CommandSpec.parse(syntax);
-        table.write(
-                spec.name(),
-                spec.arity(),
-                (context, command, reply) -> change.run(state, context, command, reply),
-                help(spec));
+        table.write(spec.name(), spec.arity(), handlerOf(change), help(spec));
         return this;
     }
 
@@ -168,11 +171,7 @@ public final class Commands<S> {
      */
     public Commands<S> blocking(String syntax, ReplyingChange<S> change) {
         CommandSpec spec = CommandSpec.parse(syntax);
-        table.blocking(
-                spec.name(),
-                spec.arity(),
-                (context, command, reply) -> change.run(state, context, command, reply),
-                help(spec));
+        table.blocking(spec.name(), spec.arity(), handlerOf(change), help(spec));
         return this;
     }
 
@@ -216,12 +215,26 @@ public final class Commands<S> {
         if (!ticks.equals(TickSchedule.NONE)) {
             throw new IllegalStateException("a tick is already declared: do all scheduled work in that tick");
         }
-        ticks = new TickSchedule(() -> next.applyAsLong(state), context -> tick.accept(state, context));
+        handlers.add(tick.getClass());
+        ticks = new TickSchedule(
+                () -> next.applyAsLong(state),
+                context -> writes.run(context, new StoredReply(), (same, reply) -> tick.accept(state, same), 0));
         return this;
+    }
+
+    private WriteHandler handlerOf(ReplyingChange<S> change) {
+        handlers.add(change.getClass());
+        return (context, command, reply) ->
+                writes.run(context, reply, (same, to) -> change.run(state, same, command, to), command.encodedLength());
     }
 
     private static UnaryOperator<CommandSpec> help(CommandSpec spec) {
         return declared -> declared.help(spec.summary(), spec.arguments().toArray(new String[0]));
+    }
+
+    /** Returns the classes of the functions that may change the state. */
+    List<Class<?>> handlers() {
+        return handlers;
     }
 
     TickSchedule ticks() {

@@ -59,7 +59,7 @@ final class FormerJsonState {
     void restore(byte[] json) throws IOException {
         ByteArrayOutputStream others = new ByteArrayOutputStream();
         List<String> maps = new ArrayList<>();
-        try (JsonParser in = JsonStateCodec.createParser(json)) {
+        try (JsonParser in = codec.createParser(json)) {
             in.nextToken();
             others.write('{');
             while (in.nextToken() == JsonToken.FIELD_NAME) {
@@ -84,6 +84,9 @@ final class FormerJsonState {
                 others.write(("\n" + hints).getBytes(StandardCharsets.UTF_8));
             }
         }
+        if (JsonStateCodec.isWhole(json)) {
+            others.write(JsonStateCodec.WHOLE_MARKER);
+        }
         codec.restore(others.toByteArray());
     }
 
@@ -104,7 +107,8 @@ final class FormerJsonState {
                 CollectionKind.refill(
                         map,
                         Objects.requireNonNullElse(
-                                JsonStateCodec.readValue(in, mapTypeOf(each.getKey(), LinkedHashMap.class)), Map.of()));
+                                in.getCodec().<Map<?, ?>>readValue(in, mapTypeOf(each.getKey(), LinkedHashMap.class)),
+                                Map.of()));
                 return true;
             }
         }

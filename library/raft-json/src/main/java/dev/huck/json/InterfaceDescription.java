@@ -33,7 +33,7 @@ record InterfaceDescription(ServiceSchema schema, List<ServiceSchema.Write> read
                 schema,
                 service.methods().stream()
                         .filter(method -> !method.isWrite())
-                        .map(method -> method.describeIn(schema))
+                        .map(method -> method.describeIn(schema, List::of))
                         .toList());
     }
 

@@ -7,6 +7,7 @@ import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.WriteContext;
 import java.io.DataInput;
@@ -15,16 +16,25 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** A state machine that consists of a plain state object, which is snapshotted as JSON, and a command table. */
-final class JsonMachine implements Machine {
+final class JsonMachine implements Machine, SchemaAware {
     private static final int INITIAL_BUFFER_BYTES = 1 << 16;
 
     private final JsonStateCodec codec;
     private final CommandTable commands;
     private final TickSchedule ticks;
+    private final @Nullable JsonWrites writes;
 
-    JsonMachine(Object state, CommandTable commands, TickSchedule ticks, int newestVersion) {
+    /** Creates a machine that only saves the state of a typed service. */
+    JsonMachine(Object state, int newestVersion) {
+        this(state, CommandTable.EMPTY, TickSchedule.NONE, null, newestVersion);
+    }
+
+    JsonMachine(
+            Object state, CommandTable commands, TickSchedule ticks, @Nullable JsonWrites writes, int newestVersion) {
+        this.writes = writes;
         this.ticks = ticks;
         this.commands = commands.withOwner(this);
         if (state.getClass().getName().startsWith("java.")) {
@@ -73,6 +83,19 @@ final class JsonMachine implements Machine {
     }
 
     @Override
+    public void setPeerProtocol(int protocol) {
+        codec.setPeerProtocol(protocol);
+        if (writes != null) {
+            writes.setPeerProtocol(protocol);
+        }
+    }
+
+    @Override
+    public boolean addsStateInProtocol(int protocol) {
+        return codec.savesMoreIn(protocol);
+    }
+
+    @Override
     public boolean isReplayVerified() {
         return true;
     }
@@ -107,6 +130,9 @@ final class JsonMachine implements Machine {
 
     @Override
     public void restore(DataInput in) throws IOException {
+        if (writes != null) {
+            writes.onRestore();
+        }
         try {
             codec.restore(read(in.readInt(), in));
         } catch (EOFException e) {

@@ -12,6 +12,9 @@ import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -63,6 +66,7 @@ final class JsonRoundTripCheck {
      */
     static void checkTypes(JsonMapper json, Object state) throws JsonMappingException {
         refuseKotlinObject(state.getClass());
+        refuseLostFields(state.getClass());
         JsonRoundTripCheck check = new JsonRoundTripCheck(json);
         JavaType owner = json.constructType(state.getClass());
         for (Map.Entry<String, AnnotatedMember> field : fields(json, owner).entrySet()) {
@@ -91,6 +95,30 @@ final class JsonRoundTripCheck {
         }
     }
 
+    /** Jackson saves only the elements of a collection, and only one of two fields with the same name. */
+    private static void refuseLostFields(Class<?> type) throws JsonMappingException {
+        boolean isCollection = (Map.class.isAssignableFrom(type) || Collection.class.isAssignableFrom(type))
+                && ObjectTraits.extendsJdkCollection(type)
+                && !SealedTypeIntrospector.hasJacksonAnnotation(type);
+        Set<String> names = new HashSet<>();
+        for (Field field : TableFields.instanceFields(type)
+                .filter(field -> !Modifier.isTransient(field.getModifiers()) && !field.isSynthetic())
+                .toList()) {
+            String name = field.getDeclaringClass().getSimpleName() + "." + field.getName();
+            if (isCollection) {
+                throw new JsonMappingException(
+                        null,
+                        "the field " + name + " would be lost, because only the elements of a"
+                                + " collection are saved: make the collection a field of the class, or make this field transient");
+            } else if (!names.add(field.getName())) {
+                throw new JsonMappingException(
+                        null,
+                        "the field " + name
+                                + " would be lost, because a subclass has a field of the same name: rename it");
+            }
+        }
+    }
+
     private static String name(JavaType owner, String field) {
         return owner.getRawClass().getSimpleName() + "." + field;
     }
@@ -115,6 +143,9 @@ final class JsonRoundTripCheck {
         checkOrder(type.getRawClass(), field);
         if (!seen.add(type)) {
             return;
+        }
+        if (!type.isInterface() && !type.isArrayType()) {
+            refuseLostFields(type.getRawClass());
         }
         if (type.isJavaLangObject()) {
             throw notReadable(field, "declare the class of what it contains, not Object; " + StateErrors.IF_NOT_DATA);

@@ -1,6 +1,5 @@
 package dev.huck.json;
 
-import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Snapshot;
 import java.io.DataInput;
 import java.io.IOException;
@@ -12,11 +11,7 @@ final class JsonServiceMachine extends ServiceMachine {
 
     JsonServiceMachine(ServiceInterface service, Object implementation) {
         super(service, implementation);
-        snapshots = new JsonMachine(
-                implementation,
-                CommandTable.EMPTY,
-                TickSchedule.NONE,
-                versions().newest());
+        snapshots = new JsonMachine(implementation, versions().newest());
     }
 
     @Override

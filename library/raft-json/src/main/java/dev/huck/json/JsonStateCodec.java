@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.AnnotationIntrospector;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -14,13 +15,14 @@ import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import dev.huck.raft.api.StateChecksum;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Writes and restores a state object. The format is the state's JSON, followed by a second JSON object with
@@ -37,37 +39,27 @@ final class JsonStateCodec {
             .maxNumberLength(Integer.MAX_VALUE)
             .build();
 
-    /** Writes properties in alphabetical order, so that every JVM writes equal states as equal bytes. */
-    private static final JsonMapper JSON = JsonMapper.builder(UnpairedSurrogates.readableInKeys(new JsonFactoryBuilder()
-                    .streamReadConstraints(NO_LIMITS)
-                    // Keys with equal hash codes would make a snapshot unreadable.
-                    .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)))
-            .annotationIntrospector(new FormerNameIntrospector(new SealedTypeIntrospector()))
-            .addHandler(new RenamedSubclassHandler())
-            .visibility(PropertyAccessor.ALL, Visibility.NONE)
-            .visibility(PropertyAccessor.FIELD, Visibility.ANY)
-            .enable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
-            .addModules(
-                    new JavaTimeModule(),
-                    new Jdk8Module(),
-                    new RecordKeyModule(),
-                    new JsonTreeModule(),
-                    KotlinClassModule.FOR_STATE,
-                    SinceModule.NEWEST)
-            // The earlier module's serializers run first, so the index gets a set itself and not its sorted copy.
-            .addModules(new RestoreHintModule(), DeterministicOrderModule.FOR_STATE, new LosslessReadModule())
-            .addModule(new OnlyTablesModule())
-            .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
-            .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS, SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
-            .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
-            .build();
+    /** From this peer protocol on, a snapshot has the whole state. Its last byte then says so. */
+    static final int WHOLE_PROTOCOL = 7;
+
+    static final byte WHOLE_MARKER = '\n';
+
+    /** Obeys all of Jackson's annotations, as 1.0.0 does. */
+    private static final JsonMapper ANNOTATED = newMapper(new SealedTypeIntrospector());
+
+    private static final class Whole {
+        static final JsonMapper JSON = newMapper(new RestAnnotationFilter(), new ExactJdkModule());
+    }
 
     private static final TypeReference<Map<String, RestoreHint>> HINTS = new TypeReference<>() {};
 
     private final Object state;
-    private final AddedFields added;
-    private final JsonChecksum checksum;
-    private JsonRestoreCollectionPreserver initialCollections;
+    private final Form annotated;
+
+    /** The same as {@link #annotated}, unless that would lose a part of this state. */
+    private final Form whole;
+
+    private boolean isWhole;
 
     /**
      * Checks a state, and restores it once, which replaces its hash collections.
@@ -77,20 +69,103 @@ final class JsonStateCodec {
      */
     JsonStateCodec(Object state, int newestVersion) throws IOException {
         this.state = state;
+        JsonMapper json;
         try {
-            JsonRoundTripCheck.checkTypes(JSON, state);
+            json = isLossy(state.getClass()) ? Whole.JSON : ANNOTATED;
+            JsonRoundTripCheck.checkTypes(json, state);
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         }
-        initialCollections = new JsonRestoreCollectionPreserver(JSON, state);
-        restore(write(JSON.writer()));
-        initialCollections = new JsonRestoreCollectionPreserver(JSON, state);
-        added = new AddedFields(JSON, state, newestVersion);
-        checksum = new JsonChecksum(JSON, state, added);
+        JsonRestoreCollectionPreserver initialCollections = new JsonRestoreCollectionPreserver(json, state);
+        restore(json, initialCollections, write(json, json.writer(), initialCollections));
+        whole = new Form(json, state, newestVersion);
+        annotated = json == ANNOTATED ? whole : new Form(ANNOTATED, state, newestVersion);
+    }
+
+    private static boolean isLossy(Class<?> state) {
+        return StateFieldTypes.of(state).classes().stream()
+                .anyMatch(type -> ObjectTraits.isFromJdk(type)
+                        ? ExactJdkModule.affects(type)
+                        : RestAnnotationFilter.affects(type));
+    }
+
+    /** A mapper, with what it has learned of the initial state. */
+    private static final class Form {
+        final JsonMapper json;
+        final JsonRestoreCollectionPreserver initialCollections;
+        final AddedFields added;
+        final JsonChecksum checksum;
+
+        Form(JsonMapper json, Object state, int newestVersion) throws IOException {
+            this.json = json;
+            initialCollections = new JsonRestoreCollectionPreserver(json, state);
+            added = new AddedFields(json, state, newestVersion);
+            checksum = new JsonChecksum(json, state, added);
+        }
+
+        ObjectWriter writer() {
+            return json.writer().withAttribute(AddedFields.class, added);
+        }
+    }
+
+    /** The mapper writes properties in alphabetical order, so that every JVM writes equal states as equal bytes. */
+    private static JsonMapper newMapper(AnnotationIntrospector annotations, SimpleModule... more) {
+        return JsonMapper.builder(UnpairedSurrogates.readableInKeys(new JsonFactoryBuilder()
+                        .streamReadConstraints(NO_LIMITS)
+                        // Keys with equal hash codes would make a snapshot unreadable.
+                        .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)))
+                .annotationIntrospector(new FormerNameIntrospector(annotations))
+                .addHandler(new RenamedSubclassHandler())
+                .visibility(PropertyAccessor.ALL, Visibility.NONE)
+                .visibility(PropertyAccessor.FIELD, Visibility.ANY)
+                .enable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
+                .addModules(
+                        new JavaTimeModule(),
+                        new Jdk8Module(),
+                        new RecordKeyModule(),
+                        new JsonTreeModule(),
+                        KotlinClassModule.FOR_STATE,
+                        SinceModule.NEWEST)
+                // The earlier module's serializers run first, so the index gets a set itself and not its sorted copy.
+                .addModules(new RestoreHintModule(), DeterministicOrderModule.FOR_STATE, new LosslessReadModule())
+                .addModule(new OnlyTablesModule())
+                .addModules(more)
+                .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
+                .disable(
+                        SerializationFeature.WRITE_DATES_AS_TIMESTAMPS,
+                        SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
+                .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+                .build();
+    }
+
+    private Form inUse() {
+        return isWhole ? whole : annotated;
+    }
+
+    private Form formOf(byte[] snapshot) {
+        return isWhole(snapshot) ? whole : annotated;
+    }
+
+    static boolean isWhole(byte[] snapshot) {
+        return snapshot[snapshot.length - 1] == WHOLE_MARKER;
+    }
+
+    void setPeerProtocol(int protocol) {
+        isWhole = protocol >= WHOLE_PROTOCOL;
+    }
+
+    /** Whether a protocol makes snapshots keep what a node has lost so far at each restart, so that the nodes may differ in it. */
+    boolean savesMoreIn(int protocol) {
+        return protocol >= WHOLE_PROTOCOL && inUse() != whole;
+    }
+
+    void setVersionInUse(int version, String recordedSchema) {
+        annotated.added.setVersionInUse(version, recordedSchema);
+        whole.added.setVersionInUse(version, recordedSchema);
     }
 
     AddedFields addedFields() {
-        return added;
+        return inUse().added;
     }
 
     /**
@@ -99,30 +174,34 @@ final class JsonStateCodec {
      * @throws IOException if a restore would yield another state; the message names the field
      */
     byte[] write() throws IOException {
-        return write(JSON.writer().withAttribute(AddedFields.class, added));
+        return write(inUse().json, inUse().writer(), inUse().initialCollections);
     }
 
-    private byte[] write(ObjectWriter writer) throws IOException {
+    private byte[] write(JsonMapper json, ObjectWriter writer, JsonRestoreCollectionPreserver initialCollections)
+            throws IOException {
         ObjectIndex written;
         try {
             written = ObjectIndex.write(writer, state, state.getClass());
         } catch (JsonMappingException e) {
             throw StateErrors.unwritable(state, e);
         }
-        Map<String, RestoreHint> hints = new JsonTrialRestore(JSON, writer, state, written, initialCollections).run();
-        if (hints.isEmpty()) {
-            return written.json();
+        Map<String, RestoreHint> hints = new JsonTrialRestore(json, writer, state, written, initialCollections).run();
+        ByteArrayOutputStream rest = new ByteArrayOutputStream();
+        if (!hints.isEmpty()) {
+            rest.write('\n');
+            ANNOTATED.writeValue(rest, hints);
         }
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        bytes.write(written.json());
-        bytes.write('\n');
-        JSON.writeValue(bytes, hints);
-        return bytes.toByteArray();
+        if (isWhole) {
+            rest.write(WHOLE_MARKER);
+        }
+        byte[] all = Arrays.copyOf(written.json(), written.json().length + rest.size());
+        System.arraycopy(rest.toByteArray(), 0, all, written.json().length, rest.size());
+        return all;
     }
 
     void addTo(StateChecksum parts) throws IOException {
         try {
-            checksum.addTo(parts);
+            inUse().checksum.addTo(parts);
         } catch (JsonMappingException e) {
             throw StateErrors.unwritable(state, e);
         }
@@ -130,32 +209,34 @@ final class JsonStateCodec {
 
     /** Writes a value as if a field of the state had it. */
     byte[] writeValue(Object value, JavaType type) throws IOException {
-        return JSON.writerFor(type).withAttribute(AddedFields.class, added).writeValueAsBytes(value);
+        return inUse().writer().forType(type).writeValueAsBytes(value);
     }
 
-    static JsonParser createParser(byte[] json) throws IOException {
-        return JSON.createParser(json);
+    /** Returns a parser whose codec reads a snapshot's values. */
+    JsonParser createParser(byte[] snapshot) throws IOException {
+        return formOf(snapshot).json.createParser(snapshot);
     }
 
-    /** Reads the value at the parser's token. */
-    static @Nullable Object readValue(JsonParser in, JavaType type) throws IOException {
-        return JSON.readerFor(type).readValue(in);
+    void restore(byte[] snapshot) throws IOException {
+        isWhole = isWhole(snapshot);
+        restore(inUse().json, inUse().initialCollections, snapshot);
     }
 
-    void restore(byte[] json) throws IOException {
+    private void restore(JsonMapper json, JsonRestoreCollectionPreserver initialCollections, byte[] snapshot)
+            throws IOException {
         Map<String, RestoreHint> hints;
-        try (JsonParser in = JSON.createParser(json)) {
+        try (JsonParser in = ANNOTATED.createParser(snapshot)) {
             in.nextToken();
-            hints = in.skipChildren().nextToken() == null ? Map.of() : JSON.readValue(in, HINTS);
+            hints = in.skipChildren().nextToken() == null ? Map.of() : ANNOTATED.readValue(in, HINTS);
         }
         FinalSettings settings = new FinalSettings(
                 state,
-                JsonRoundTripCheck.fields(JSON, JSON.constructType(state.getClass()))
+                JsonRoundTripCheck.fields(json, json.constructType(state.getClass()))
                         .values());
         try {
-            JSON.readerForUpdating(state)
+            json.readerForUpdating(state)
                     .withAttribute(RestoreContext.class, RestoreContext.restore(hints, initialCollections))
-                    .readValue(json);
+                    .readValue(snapshot);
         } catch (JsonMappingException e) {
             throw StateErrors.unreadable(e);
         }

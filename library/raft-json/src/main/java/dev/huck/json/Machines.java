@@ -42,7 +42,7 @@ public final class Machines {
      * @param <T> the interface
      * @return the state machine
      * @throws HuckException.StartFailed if a method or the state can't be supported; the message names the method or
-     *     field. Also if another state machine has this implementation; a {@code DiskState} is refused only when a
+     *     field. Also if a write reads a clock, draws random numbers or changes a static field (see {@link Deterministic}), or if another state machine has this implementation; a {@code DiskState} is refused only when a
      *     second state machine opens it
      */
     public static <T> Machine of(Class<T> service, T implementation) {
@@ -59,9 +59,9 @@ public final class Machines {
                     "ERR @AfterRecovery belongs on a method of the interface " + service.getSimpleName(), null);
         }
         try {
-            return create(
-                    ServiceInterface.served(service, implementation instanceof DiskState),
-                    service.cast(implementation));
+            ServiceInterface methods = ServiceInterface.served(service, implementation instanceof DiskState);
+            ProgramCheck.check(service, methods, implementation.getClass());
+            return create(methods, service.cast(implementation));
         } catch (IllegalArgumentException e) {
             throw new HuckException.StartFailed("ERR " + e.getMessage(), e);
         }
@@ -122,8 +122,10 @@ public final class Machines {
         if (TableFields.hasTables(state)) {
             throw new HuckException.StartFailed("ERR only a typed service can have a Table: use Machines.of", null);
         }
-        Commands<S> commands = new Commands<>(state);
+        JsonWrites writes = new JsonWrites(state);
+        Commands<S> commands = new Commands<>(state, writes);
         declare.accept(commands);
-        return new JsonMachine(state, commands.table(), commands.ticks(), /* newestVersion= */ 1);
+        ProgramCheck.check(state.getClass(), commands.handlers());
+        return new JsonMachine(state, commands.table(), commands.ticks(), writes, /* newestVersion= */ 1);
     }
 }

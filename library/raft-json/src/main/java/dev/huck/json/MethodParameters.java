@@ -9,11 +9,20 @@ import dev.huck.raft.api.CommandException;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.Period;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +30,16 @@ import org.jspecify.annotations.Nullable;
 final class MethodParameters {
     /** Stands for null in a nullable Kotlin parameter. No text or number looks so, because this is not UTF-8. */
     private static final byte[] NULL = {(byte) 0xff, 'n', 'u', 'l', 'l'};
+
+    private static final Set<Class<?>> ONE_SPELLING = Set.of(
+            Boolean.class,
+            UUID.class,
+            Duration.class,
+            Period.class,
+            Instant.class,
+            LocalTime.class,
+            LocalDateTime.class,
+            OffsetDateTime.class);
 
     private final String javaName;
     private final String commandName;
@@ -85,10 +104,13 @@ final class MethodParameters {
         return declared[position].isNamePresent() ? declared[position].getName() : "argument" + (position + 1);
     }
 
-    List<Part> describeIn(ServiceSchema schema) {
+    /** @param debugNames stand in for the names that the interface lacks without {@code -parameters}; may be empty */
+    List<Part> describeIn(ServiceSchema schema, Supplier<List<String>> debugNames) {
+        List<String> names = kotlin != null || Arrays.stream(declared).allMatch(Parameter::isNamePresent)
+                ? IntStream.range(0, codecs.length).mapToObj(this::name).toList()
+                : debugNames.get();
         return IntStream.range(0, codecs.length)
-                .mapToObj(i -> new Part(
-                        kotlin != null || declared[i].isNamePresent() ? name(i) : "", typeKey(i, schema), since[i]))
+                .mapToObj(i -> new Part(i < names.size() ? names.get(i) : "", typeKey(i, schema), since[i]))
                 .toList();
     }
 
@@ -179,6 +201,19 @@ final class MethodParameters {
             }
         }
         return words == null ? null : Command.of(commandName, words);
+    }
+
+    /** Returns a call in which each time, duration, id and boolean has one spelling, which is the same in every JVM. */
+    Command withCanonicalText(Command command, @Nullable Object[] arguments) {
+        Object[] words = null;
+        for (int i = 0; i < command.count(); i++) {
+            Object value = arguments[i];
+            if (value != null && ONE_SPELLING.contains(value.getClass())) {
+                words = words == null ? argumentsOf(command) : words;
+                words[i] = value.toString();
+            }
+        }
+        return words == null ? command : Command.of(commandName, words);
     }
 
     private static Object[] argumentsOf(Command command) {

@@ -3,34 +3,19 @@ package dev.huck.json;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.Calendar;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Date;
 import java.util.IdentityHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which properties of an object a command could observe, so that a restore must keep them. */
 final class ObjectTraits {
-    private static final List<Class<?>> MUTABLE_SCALARS = List.of(
-            AtomicBoolean.class,
-            AtomicInteger.class,
-            AtomicLong.class,
-            AtomicReference.class,
-            StringBuilder.class,
-            StringBuffer.class,
-            Calendar.class,
-            Date.class);
-
     /** No interface marks a read-only collection, but the JDK and the common libraries name them alike. */
     private static final Pattern READ_ONLY = Pattern.compile("Immutable|Unmodifiable|Collections\\$(Empty|Singleton)"
             + "|^kotlin\\.(collections\\.(Empty|builders\\.)|enums\\.)");
@@ -68,7 +53,8 @@ final class ObjectTraits {
     /** Whether objects of a class that is neither a collection nor an array can be mutable or have subclasses. */
     static boolean isTracked(Class<?> type) {
         return isFromJdk(type)
-                ? MUTABLE_SCALARS.stream().anyMatch(scalar -> scalar.isAssignableFrom(type))
+                ? (MutableScalars.includes(type) && !ByteBuffer.class.isAssignableFrom(type))
+                        || AtomicReference.class.isAssignableFrom(type)
                 : !Enum.class.isAssignableFrom(type) && !type.isRecord();
     }
 
@@ -102,6 +88,15 @@ final class ObjectTraits {
 
     static boolean isCollection(@Nullable Object value) {
         return value instanceof Collection || value instanceof Map;
+    }
+
+    /** Whether a collection's elements are in fields of one of the JDK's classes, which reflection can't read. */
+    static boolean extendsJdkCollection(Class<?> collection) {
+        Class<?> base = collection;
+        while (!isFromJdk(base)) {
+            base = base.getSuperclass();
+        }
+        return base != Object.class && !Modifier.isAbstract(base.getModifiers());
     }
 
     static boolean isReadOnly(Class<?> collection) {

@@ -107,6 +107,18 @@ final class SchemaComparison {
             }
         });
         Objects.requireNonNull(now.fieldVersions()).forEach(this::compareFieldVersion);
+        Map<String, List<String>> enums = Objects.requireNonNullElse(now.stateEnums(), Map.of());
+        Objects.requireNonNullElse(before.stateEnums(), Map.<String, List<String>>of())
+                .forEach((path, old) -> compareOrder(path, old, enums.getOrDefault(path, List.of())));
+    }
+
+    /** Sorted collections follow the order of constants, so a replay would take other elements from them. */
+    private void compareOrder(String path, List<String> old, List<String> constants) {
+        List<String> kept = old.stream().filter(constants::contains).toList();
+        if (!kept.equals(constants.stream().filter(old::contains).toList())) {
+            conflicts.add("The constants of the enum in the field " + path + " have another order: restore the order "
+                    + String.join(", ", kept) + ".");
+        }
     }
 
     private void compareFieldVersion(String path, int since) {

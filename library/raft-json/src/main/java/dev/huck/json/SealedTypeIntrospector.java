@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Makes Jackson write the stored name of an object's class as {@code "@type"}, where the declared type is sealed and
  * abstract. A sealed type with Jackson annotations is left to those.
  */
-final class SealedTypeIntrospector extends JacksonAnnotationIntrospector {
+class SealedTypeIntrospector extends JacksonAnnotationIntrospector {
     private static final long serialVersionUID = 1;
 
     private static final JsonTypeInfo.Value BY_NAME =

@@ -1,6 +1,7 @@
 package dev.huck.json;
 
 import com.fasterxml.jackson.databind.JavaType;
+import dev.huck.btree.UndoLog;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommitPoint;
@@ -14,6 +15,7 @@ import dev.huck.raft.api.TimeCorrection;
 import dev.huck.raft.api.WriteContext;
 import java.io.DataInput;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,6 +41,12 @@ final class ServiceExecutor {
     /** Null for a service without tables. */
     private final @Nullable TableState tables;
 
+    /** Used only for an implementation that is saved as JSON. */
+    private final UndoableState fields;
+
+    private final boolean isSavedAsJson;
+    private volatile int version = Integer.MAX_VALUE;
+
     private IdempotencyKeys keys = new IdempotencyKeys();
     private volatile boolean usesKeys;
 
@@ -46,7 +54,9 @@ final class ServiceExecutor {
     ServiceExecutor(ServiceInterface service, Object implementation, boolean hasTables) {
         this.service = service;
         this.implementation = implementation;
-        timers = new ServiceTimers(service, transaction.undoLog(), this::isTransactional);
+        isSavedAsJson = !hasTables && !(implementation instanceof DiskState || implementation instanceof Snapshottable);
+        fields = new UndoableState(implementation);
+        timers = new ServiceTimers(service, transaction.undoLog(), this::isTransactional, fields.answers());
         tables = hasTables ? new TableState(implementation, service.oldestVersion(), transaction, timers) : null;
         if (tables != null) {
             TableMigrations.declare(tables, migrations, this);
@@ -89,6 +99,7 @@ final class ServiceExecutor {
     }
 
     void useVersion(int inUse) {
+        version = inUse;
         if (tables != null) {
             tables.useVersion(inUse);
         }
@@ -109,7 +120,7 @@ final class ServiceExecutor {
             @Override
             public Captured capture() {
                 CapturedState state = Objects.requireNonNull(tables).capture();
-                String refusal = migrations.refusal();
+                String refusal = refusalOfRead(method);
                 return new Captured() {
                     @Override
                     public void run(ReadContext context, Command command, Reply reply) throws IOException {
@@ -127,7 +138,7 @@ final class ServiceExecutor {
     }
 
     void read(ServiceMethod method, CallEnvelope envelope, ReadContext context, Reply reply) throws IOException {
-        refuse(migrations.refusal());
+        refuse(refusalOfRead(method));
         if (tables == null || !tables.isTransactional()) {
             read(implementation, timers.queue().view(), method, envelope, context, reply);
             return;
@@ -153,6 +164,11 @@ final class ServiceExecutor {
                 new Invocation(this, context, null, envelope.user(), pending),
                 method.parameters().read(envelope.call()),
                 reply);
+    }
+
+    /** Until its version is in use, a read would show fields that the rise of the version resets. */
+    private @Nullable String refusalOfRead(ServiceMethod method) {
+        return version < method.since() ? method.tooEarly() : migrations.refusal();
     }
 
     private static void refuse(@Nullable String error) {
@@ -182,8 +198,8 @@ final class ServiceExecutor {
             reply.ok();
         } else {
             refuse(migrations.refusal());
-            timers.admitWrite(method.name());
-            run(method, call, arguments, reply, service.isRecovery(method) ? null : () -> 0, null);
+            timers.admitWrite(method.name(), context);
+            run(method, envelope.call(), call, arguments, reply, service.isRecovery(method) ? null : () -> 0, null);
         }
     }
 
@@ -192,7 +208,14 @@ final class ServiceExecutor {
         ServiceMethod method =
                 service.afterRecovery(context.version()).map(service::find).orElse(null);
         if (method != null) {
-            run(method, newWrite(context, null), new Object[0], new StoredReply(), null, null);
+            run(
+                    method,
+                    Command.of(method.name()),
+                    newWrite(context, null),
+                    new Object[0],
+                    new StoredReply(),
+                    null,
+                    null);
         }
         return null;
     }
@@ -202,10 +225,13 @@ final class ServiceExecutor {
             throws IOException {
         WriteContext context = Objects.requireNonNull(call.write);
         IdempotencyKeys.Key key = IdempotencyKeys.Key.of(text);
-        long hash = hash(method, command, call.user);
+        Command canonical =
+                timers.hasProtocolOfHuck2() ? method.parameters().withCanonicalText(command, arguments) : command;
+        long hash = hash(method, canonical, call.user);
         IdempotencyKeys.Outcome first = keys.find(key, context.nanos());
         if (first != null) {
-            if (first.call() != hash) {
+            // 1.0.0 has hashed the arguments as they were spelt.
+            if (first.call() != hash && first.call() != hash(method, command, call.user)) {
                 throw new CommandException(
                         "KEYREUSED this idempotency key was used with another method, other arguments"
                                 + " or another user; nothing was done: use a new key for each request");
@@ -218,7 +244,7 @@ final class ServiceExecutor {
             keys.requireRoom(implementation instanceof DiskState);
             usesKeys = true;
         }
-        timers.admitWrite(method.name());
+        timers.admitWrite(method.name(), context);
         // The keys of waiting calls expire soon, so a full cluster's workers can still take their jobs.
         boolean isDrawn = method.waits() && text.startsWith(WaitingCall.KEY_PREFIX);
         byte[] topic = method.waits() ? key.toBytes() : null;
@@ -227,6 +253,7 @@ final class ServiceExecutor {
         try {
             if (!run(
                     method,
+                    command,
                     call,
                     arguments,
                     stored,
@@ -272,6 +299,7 @@ final class ServiceExecutor {
     /** Returns false if the call waits. The last arguments are those of {@link TableState#write}. */
     private boolean run(
             ServiceMethod method,
+            Command command,
             Invocation call,
             Object[] arguments,
             Reply reply,
@@ -281,33 +309,104 @@ final class ServiceExecutor {
         int count = timers.queue().size();
         long bytes = timers.queue().commandBytes();
         try {
-            return transact(call, addedBytes, topic, () -> method.run(implementation, call, arguments, reply));
+            return transact(method, command, call, arguments, reply, addedBytes, topic);
         } finally {
             timers.afterCall(method.name(), false, count, bytes);
         }
     }
 
     private boolean transact(
+            ServiceMethod method,
+            Command command,
+            Invocation call,
+            Object[] arguments,
+            Reply reply,
+            @Nullable LongSupplier addedBytes,
+            byte @Nullable [] topic)
+            throws IOException {
+        if (!undoesFields()) {
+            return transact(call, addedBytes, topic, () -> method.run(implementation, call, arguments, reply));
+        }
+        String user = call.user;
+        Invocation recorded = newWrite(fields.answers().context(), user);
+        try {
+            writeFields(
+                    Objects.requireNonNull(call.write),
+                    reply,
+                    (context, to) -> method.run(implementation, recorded, arguments, to),
+                    (context, to) -> method.run(
+                            implementation,
+                            newWrite(context, user),
+                            method.parameters().readPending(command),
+                            to),
+                    command.encodedLength());
+        } finally {
+            call.keyRetention = recorded.keyRetention;
+        }
+        return true;
+    }
+
+    /** In 1.0.0, a failed write keeps what it has changed. */
+    private boolean undoesFields() {
+        return isSavedAsJson && timers.hasProtocolOfHuck2();
+    }
+
+    /** Like {@link UndoableState#write}, but also undoes the timers, events and messages. */
+    private void writeFields(
+            WriteContext context,
+            Reply reply,
+            UndoableState.Write first,
+            UndoableState.@Nullable Write again,
+            int bytes) {
+        UndoLog undoLog = transaction.undoLog();
+        undoLog.begin();
+        try {
+            fields.write(context, reply, first, again, bytes);
+        } catch (RuntimeException e) {
+            if (!(e instanceof CommandException)) {
+                undoLog.rollBack();
+            }
+            throw e;
+        } finally {
+            undoLog.commit();
+        }
+    }
+
+    private boolean transact(
             Invocation call, @Nullable LongSupplier addedBytes, byte @Nullable [] topic, TableState.Work work)
             throws IOException {
-        if (tables != null) {
-            return tables.write(call, addedBytes, topic, work);
+        try {
+            if (tables != null) {
+                return tables.write(call, addedBytes, topic, work);
+            }
+            work.run();
+            return true;
+        } catch (CommandException | UncheckedIOException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            if (timers.hasProtocolOfHuck2() && !isTransactional()) {
+                throw new FailedWriteError(e);
+            }
+            throw e;
         }
-        work.run();
-        return true;
     }
 
     /** Runs a step of a migration as a write. */
     void migrate(WriteContext context, TableState.Work step) throws IOException {
         Invocation call = newWrite(context, null);
-        transact(call, null, null, () -> {
+        TableState.Work work = () -> {
             CallContext current = CallContext.begin(call);
             try {
                 step.run();
             } finally {
                 current.end();
             }
-        });
+        };
+        if (undoesFields()) {
+            writeFields(context, new StoredReply(), (same, reply) -> work.run(), null, 0);
+        } else {
+            transact(call, null, null, work);
+        }
     }
 
     long nextTick(long leadNanos) {
@@ -364,18 +463,14 @@ final class ServiceExecutor {
         ServiceMethod method = Objects.requireNonNull(service.find(command));
         Object[] arguments = method.parameters().readPending(command);
         method.requireVersion(command, context.version());
-        timers.admitTimer(method.name());
+        timers.admitTimer(method.name(), context);
         // The running timer has left the queue. It counts, because a timer that only repeats itself adds nothing.
         int count = timers.queue().size() + 1;
         long bytes = timers.queue().commandBytes() + command.encodedLength();
         Invocation call = newWrite(context, null);
         call.maxWait = method.waits() ? Duration.ZERO : null;
         try {
-            transact(
-                    call,
-                    () -> -timers.bytesFreedBy(timer),
-                    null,
-                    () -> method.run(implementation, call, arguments, reply));
+            transact(method, command, call, arguments, reply, () -> -timers.bytesFreedBy(timer), null);
         } finally {
             timers.afterCall(method.name(), true, count, bytes);
         }
@@ -410,6 +505,7 @@ final class ServiceExecutor {
 
     private <T> T restore(TimerStorage.Split<T> saved) throws IOException {
         onChange();
+        fields.forget();
         timers.restore(saved.timers());
         keys = saved.keys();
         usesKeys = keys.size() > 0 && !isTransactional();

@@ -147,13 +147,14 @@ abstract class ServiceMachine
     @Override
     public final void setPeerProtocol(int protocol) {
         dispatcher.setPeerProtocol(protocol);
+        jsonCodec().ifPresent(codec -> codec.setPeerProtocol(protocol));
     }
 
     @Override
     public final void setVersionInUse(int version, String recordedSchema) {
         versionInUse = version;
         executor.useVersion(Math.min(version, versions.newest()));
-        jsonCodec().ifPresent(codec -> codec.addedFields().setVersionInUse(version, recordedSchema));
+        jsonCodec().ifPresent(codec -> codec.setVersionInUse(version, recordedSchema));
     }
 
     @Override
@@ -166,6 +167,11 @@ abstract class ServiceMachine
         return jsonCodec()
                 .map(codec -> codec.addedFields().hasFieldsUpTo(version))
                 .orElse(false);
+    }
+
+    @Override
+    public final boolean addsStateInProtocol(int protocol) {
+        return jsonCodec().filter(codec -> codec.savesMoreIn(protocol)).isPresent();
     }
 
     @Override

@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -172,6 +173,10 @@ final class ServiceMethod {
     }
 
     /** Returns the method's name in Java. */
+    Method javaMethod() {
+        return method;
+    }
+
     String javaName() {
         return method.getName();
     }
@@ -224,13 +229,13 @@ final class ServiceMethod {
         return (isInternal ? spec.flags("internal") : spec).help(summary, parameters.syntax());
     }
 
-    ServiceSchema.Write describeIn(ServiceSchema schema) {
+    ServiceSchema.Write describeIn(ServiceSchema schema, Supplier<List<String>> debugNames) {
         return new ServiceSchema.Write(
                 name,
                 method.getName(),
                 since,
                 retired,
-                parameters.describeIn(schema),
+                parameters.describeIn(schema, debugNames),
                 result == null ? ServiceSchema.NO_TYPE : schema.add(result.type()),
                 exceptions.stream()
                         .map(each -> new ServiceSchema.Part(
@@ -281,7 +286,7 @@ final class ServiceMethod {
         parameters.requireVersion(command, version);
     }
 
-    private String tooEarly() {
+    String tooEarly() {
         return "ERR '" + name + "' works once all nodes are upgraded to version " + since;
     }
 

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param snapshotSince the version from which the implementation is a {@link Snapshottable}; 0 if it is none
  * @param stored the tables, indexes and fields of a service with tables; null for any other service
  * @param migrations the version of each {@link Migration}, by its name; null if there is none
+ * @param stateEnums the constants of each enum in the state, by its path; null if there is none
  */
 record ServiceSchema(
         int newestVersion,
@@ -44,7 +45,8 @@ record ServiceSchema(
         int callerSince,
         int snapshotSince,
         @Nullable List<Stored> stored,
-        @Nullable SortedMap<String, Integer> migrations) {
+        @Nullable SortedMap<String, Integer> migrations,
+        @Nullable SortedMap<String, List<String>> stateEnums) {
     /** The type of a method without a result, and of an enum's constant. */
     static final String NO_TYPE = "void";
 
@@ -53,7 +55,7 @@ record ServiceSchema(
      *
      * @param command the name in the log
      * @param retired the first version without the method; 0 if the method is not retired
-     * @param parameters their names are empty if the program was compiled without them
+     * @param parameters their names are empty if the program was compiled without them, and without debug information
      * @param exceptions named by their error codes
      */
     record Write(
@@ -113,11 +115,13 @@ record ServiceSchema(
     static ServiceSchema of(ServiceInterface service, Class<?> state, @Nullable TableState tables, int newestVersion) {
         SortedMap<String, String> stateFields = new TreeMap<>();
         SortedMap<String, Integer> fieldVersions = new TreeMap<>();
+        SortedMap<String, List<String>> stateEnums = new TreeMap<>();
         int snapshotSince = SnapshottableServiceMachine.since(state);
         if (!DiskState.class.isAssignableFrom(state)
                 && (snapshotSince == 0 || snapshotSince > service.oldestVersion())) {
             StateFieldTypes found = StateFieldTypes.of(state);
             stateFields = found.types();
+            stateEnums = found.enums();
             found.fields().forEach((path, field) -> fieldVersions.put(path, SinceModule.since(field)));
         }
         ServiceEvents events = service.events();
@@ -136,7 +140,8 @@ record ServiceSchema(
                 service.callerSince(),
                 snapshotSince,
                 tables == null ? null : new ArrayList<>(),
-                migrations.isEmpty() ? null : migrations);
+                migrations.isEmpty() ? null : migrations,
+                stateEnums.isEmpty() ? null : stateEnums);
         if (tables != null) {
             schema.addAll(tables.fields());
         }
@@ -144,9 +149,11 @@ record ServiceSchema(
             schema.add(events.codec().type());
         }
         schema.types.put(NO_TYPE, new Type(Kind.SCALAR, NO_TYPE, List.of()));
+        ProgramCode code = new ProgramCode(state);
         service.methods().stream()
                 .filter(ServiceMethod::isWrite)
-                .forEach(method -> schema.writes.add(method.describeIn(schema)));
+                .forEach(method ->
+                        schema.writes.add(method.describeIn(schema, () -> code.parameterNames(method.javaMethod()))));
         return schema;
     }
 
@@ -198,8 +205,9 @@ record ServiceSchema(
                 json.remove(List.of("events", "callerSince", "snapshotSince"));
             }
             json.properties()
-                    .removeIf(part -> Set.of("stored", "migrations").contains(part.getKey())
-                            && part.getValue().isNull());
+                    .removeIf(
+                            part -> Set.of("stored", "migrations", "stateEnums").contains(part.getKey())
+                                    && part.getValue().isNull());
             return ValueCodec.JSON.writeValueAsString(json);
         } catch (JsonProcessingException e) {
             throw new UncheckedIOException(e);

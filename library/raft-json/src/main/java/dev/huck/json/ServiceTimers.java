@@ -43,7 +43,7 @@ final class ServiceTimers {
 
     private static final Duration MIN_PERIOD = Duration.ofMillis(1);
 
-    /** A call that was refused, because the cluster is full or migrates, runs again after this time. */
+    /** A call that was refused, because it finds no room or the service migrates, runs again after this time. */
     private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
 
     private static final Instant END_OF_TIME = Instant.EPOCH.plusNanos(Long.MAX_VALUE);
@@ -51,6 +51,7 @@ final class ServiceTimers {
     private final ServiceInterface service;
     private final List<SchemaAware.TimerOutcome> outcomes = new ArrayList<>();
     private final BooleanSupplier isUnlimited;
+    private final RecordedAnswers answers;
     private TimerQueue queue;
     /** False beside released builds, whose limit makes {@code schedule} throw in the middle of a write. */
     private boolean hasReserve;
@@ -71,7 +72,8 @@ final class ServiceTimers {
     }
 
     /** @param isUnlimited tells whether only the memory limits the timers */
-    ServiceTimers(ServiceInterface service, UndoLog undoLog, BooleanSupplier isUnlimited) {
+    ServiceTimers(ServiceInterface service, UndoLog undoLog, BooleanSupplier isUnlimited, RecordedAnswers answers) {
+        this.answers = answers;
         this.service = service;
         this.isUnlimited = isUnlimited;
         queue = new TimerQueue(undoLog);
@@ -82,15 +84,23 @@ final class ServiceTimers {
         return hasDates;
     }
 
-    void admitWrite(String method) {
+    /** Refuses a call for whose timers or events there is no room. */
+    void admitWrite(String method, WriteContext context) {
         if (!isUnlimited.getAsBoolean()) {
             queue.admitWrite(method);
         }
+        context.admitEvents(method);
     }
 
-    void admitTimer(String method) {
-        if (!isUnlimited.getAsBoolean()) {
-            queue.admitTimer(method);
+    /** Like {@link #admitWrite}, for a timer's call. In 1.0.0, a refused timer is lost. */
+    void admitTimer(String method, WriteContext context) {
+        try {
+            if (!isUnlimited.getAsBoolean()) {
+                queue.admitTimer(method);
+            }
+            context.admitEvents(method);
+        } catch (CommandException e) {
+            throw hasDates ? new RefusalException(String.valueOf(e.getMessage())) : e;
         }
     }
 
@@ -175,7 +185,7 @@ final class ServiceTimers {
         if (isUnlimited.getAsBoolean()) {
             return queue.addWithoutLimit(due, isDate, command);
         }
-        return hasReserve ? queue.addUsingReserve(due, isDate, command) : queue.add(due, command);
+        return hasReserve ? answers.get(() -> queue.addUsingReserve(due, isDate, command)) : queue.add(due, command);
     }
 
     static Command callOf(Timer timer) {
@@ -219,7 +229,16 @@ final class ServiceTimers {
     }
 
     boolean cancel(long id) {
-        return queue.remove(id);
+        return answers.get(() -> queue.remove(id));
+    }
+
+    /** Like {@link #list}, for a write. */
+    Stream<CallContext.Timer> listRepeatably(TimerQueue.View timers, long leadNanos) {
+        Iterator<CallContext.Timer> each = list(timers, leadNanos).iterator();
+        return Stream.generate(() -> answers.get(
+                        () -> each.hasNext() ? Optional.of(each.next()) : Optional.<CallContext.Timer>empty()))
+                .takeWhile(Optional::isPresent)
+                .map(Optional::orElseThrow);
     }
 
     /** Adds captured timers to a checksum, on any thread. The part's name is not that of any field. */
@@ -306,7 +325,7 @@ final class ServiceTimers {
         if (suspects > 1) {
             queue.singleTimerTicks((int) suspects);
         } else if (suspects == 1 && first != null) {
-            queue.remove(first.id());
+            removeOrRepeat(first, context.nanos());
             queue.singleTimerTicks(Math.max(0, queue.singleTimerTicks() - 1));
             LOG.error("{} has thrown an Error, so it was dropped without changing anything", describe(first, context));
         }

@@ -1,6 +1,5 @@
 package dev.huck.json;
 
-import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.Snapshot;
 import java.io.DataInput;
@@ -23,8 +22,7 @@ final class SnapshottableServiceMachine extends ServiceMachine {
         this.state = state;
         since = since(state.getClass());
         if (since > versions().oldest()) {
-            json = new JsonMachine(
-                    state, CommandTable.EMPTY, TickSchedule.NONE, versions().newest());
+            json = new JsonMachine(state, versions().newest());
         } else {
             json = null;
             JsonMachine.refuseProxy(state);

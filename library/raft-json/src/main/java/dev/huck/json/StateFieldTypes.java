@@ -19,6 +19,8 @@ final class StateFieldTypes {
 
     private final SortedMap<String, String> types = new TreeMap<>();
     private final SortedMap<String, Field> fields = new TreeMap<>();
+    private final SortedMap<String, List<String>> enums = new TreeMap<>();
+    private final Set<Class<?>> classes = new HashSet<>();
     private final Set<Class<?>> enclosing = new HashSet<>();
     private int visited;
     private boolean hasTables;
@@ -41,6 +43,16 @@ final class StateFieldTypes {
         return fields;
     }
 
+    /** Returns the stored names of the constants of the user's enums, in their order, by the paths of the values. */
+    SortedMap<String, List<String>> enums() {
+        return enums;
+    }
+
+    /** Returns the declared classes of all values. */
+    Set<Class<?>> classes() {
+        return classes;
+    }
+
     boolean hasTables() {
         return hasTables;
     }
@@ -52,7 +64,12 @@ final class StateFieldTypes {
 
     private void add(String path, JavaType type) {
         Class<?> raw = type.getRawClass();
+        classes.add(raw);
         hasTables |= TableFields.isTableOrIndex(raw);
+        if (raw.isEnum() && !ObjectTraits.isFromJdk(raw)) {
+            enums.put(
+                    path, StoredNames.fields(raw).stream().map(StoredNames::of).toList());
+        }
         if (++visited > MAX_PATHS || raw.isEnum() || raw == Index.class) {
             return;
         }

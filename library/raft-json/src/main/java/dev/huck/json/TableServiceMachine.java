@@ -1,7 +1,6 @@
 package dev.huck.json;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.StateChecksum;
@@ -47,11 +46,7 @@ final class TableServiceMachine extends ServiceMachine {
                 || tables.fields().tables().values().stream().anyMatch(table -> table.formerMap() != null);
         if (snapshottableSince == 0 && (tables.tablesSince() > oldest || hasFormerFields)) {
             requireNoNestedTables();
-            JsonMachine fields = new JsonMachine(
-                    implementation,
-                    CommandTable.EMPTY,
-                    TickSchedule.NONE,
-                    versions().newest());
+            JsonMachine fields = new JsonMachine(implementation, versions().newest());
             json = new FormerJsonState(fields.codec(), tables.fields());
         } else {
             json = null;

@@ -214,6 +214,8 @@ public final class TestService<T> {
             machine.commands().run(context, envelope.toCommand(), reply);
         } catch (CommandException e) {
             reply.error(String.valueOf(e.getMessage()));
+        } catch (FailedWriteError e) {
+            throw e.failure();
         }
         return method.fromResult(reply.toResult());
     }

@@ -301,6 +301,7 @@ class AddedFieldsTest {
                         0,
                         0,
                         null,
+                        null,
                         null)
                 .toJson();
         assertEquals("", conflicts(ofFourthRelease, new ReleasedWithVersion()));
@@ -326,7 +327,18 @@ class AddedFieldsTest {
         ((SchemaAware) machine)
                 .setVersionInUse(
                         1,
-                        new ServiceSchema(1, old.writes(), old.types(), old.stateFields(), null, null, 0, 0, null, null)
+                        new ServiceSchema(
+                                        1,
+                                        old.writes(),
+                                        old.types(),
+                                        old.stateFields(),
+                                        null,
+                                        null,
+                                        0,
+                                        0,
+                                        null,
+                                        null,
+                                        null)
                                 .toJson());
         till.sell("tea");
         New restored = new New();

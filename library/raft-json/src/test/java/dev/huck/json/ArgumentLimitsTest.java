@@ -81,7 +81,7 @@ class ArgumentLimitsTest {
             Optional<List<BigDecimal[]>> nested,
             Map<String, Set<Priced>> prices,
             BigInteger integer,
-            double real,
+            Double real,
             Duration duration,
             Instant instant,
             ZoneId zone,

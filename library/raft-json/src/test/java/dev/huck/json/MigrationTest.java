@@ -445,6 +445,7 @@ class MigrationTest {
         @Override
         public void restore(DataInput in) throws IOException {
             in.readUTF();
+            writes = 0;
         }
     }
 

@@ -77,6 +77,7 @@ class StormMistakesTest {
         }
 
         @SuppressWarnings({"JavaTimeDefaultTimeZone", "JavaUtilDate"}) // these are the mistakes
+        @Deterministic // The simulator must find what the start was told to pass.
         private Object value() {
             Supplier<Instant> reference = Instant::now;
             return switch (mistake) {
@@ -116,6 +117,7 @@ class StormMistakesTest {
         }
 
         @Override
+        @Deterministic
         public void note() {
             lastWriteMillis = System.currentTimeMillis();
             tags = Set.of("x", "y", "z");

@@ -3,6 +3,7 @@ package dev.huck.json;
 import static dev.huck.json.ServiceDriver.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Read;
@@ -118,6 +119,20 @@ class TimerLimitTest {
         }
         assertEquals(48, (double) node.metric("huck_service_timers"), 1);
         assertEquals(0, plan.unfinished());
+    }
+
+    @Test
+    void timerThatFindsNoRoomStaysDue() throws IOException {
+        node.machine.setPeerProtocol(ServiceTimers.DATES_PROTOCOL);
+        node.apply("add", 1, MEGABYTE);
+        for (int i = 0; i < 8; i++) {
+            node.nanos = node.machine.nextTick();
+            node.machine.tick(node);
+        }
+        // The first call has added one timer, and each split one more.
+        assertEquals(plan.finished, node.metric("huck_service_timers"));
+        assertTrue(node.machine.outcomesOfLastTick().stream()
+                .anyMatch(timer -> String.valueOf(timer.error()).startsWith("TIMERSFULL")));
     }
 
     @Test

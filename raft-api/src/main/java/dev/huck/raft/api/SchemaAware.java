@@ -84,6 +84,16 @@ public interface SchemaAware {
     }
 
     /**
+     * Like {@link #addsState}, for a rise of the peer protocol.
+     *
+     * @param protocol the protocol that is about to come into use
+     * @return true to be replaced
+     */
+    default boolean addsStateInProtocol(int protocol) {
+        return false;
+    }
+
+    /**
      * Whether this state machine keeps a later version's state, because the recorded schema does not show that the earlier
      * program lacked that state. The cluster then does not replace the recorded schema by this program's before the version has risen.
      *

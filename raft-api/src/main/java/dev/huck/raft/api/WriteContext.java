@@ -187,13 +187,23 @@ public interface WriteContext extends ReadContext {
      * Adds an event to the group's {@link Feed}. Unlike a {@linkplain #publish(byte[], byte[]) message}, an event has a position
      * and is retained, so a consumer that is not connected reads it later.
      *
-     * <p>Emitting changes the replicated state: the event must be the same on every node, and it stays if the write throws an
-     * exception afterwards. An existing write may begin to emit only with a new {@linkplain #version version}.
+     * <p>Emitting changes the replicated state: the event must be the same on every node, and it stays unless a {@link #savepoint} discards
+     * it. An existing write may begin to emit only with a new {@linkplain #version version}.
      *
      * @param event the event; the array is not retained
      * @return the event's position, which is the same on every node
      */
     long emit(byte[] event);
+
+    /**
+     * Names the write whose events follow, and refuses it if the feed is full. The node does so with each command's name, so only a
+     * tick that emits, or a command that carries others, needs to call this method.
+     *
+     * @param write the name of the work that is about to begin
+     * @throws CommandException {@code FEEDFULL}, if work of this name has emitted since a named consumer's unread events have filled
+     *     the feed
+     */
+    void admitEvents(String write);
 
     /**
      * Sends a message to the clients that subscribe to a channel, on every node and in log order. A client that is not

@@ -24,6 +24,7 @@ import dev.huck.runtime.env.ReplicaIdentity;
 import dev.huck.runtime.feed.FeedReader;
 import dev.huck.runtime.machine.ApplyTimeAclChecker;
 import dev.huck.runtime.machine.CommittedCommandRunner;
+import dev.huck.runtime.machine.FailedWrites;
 import dev.huck.runtime.machine.OutOfMemoryWriteGuard;
 import dev.huck.runtime.machine.ProposedWriteSender;
 import dev.huck.runtime.machine.ReplicatedState;
@@ -72,6 +73,7 @@ final class StateMachineComponents {
     final StaleCacheWatchdog cacheWatchdog;
     final ReadBarrier readBarrier;
     final FeedReader feedReader;
+    final FailedWrites failedWrites;
     final ReplyScheduler replyScheduler;
     final ShortReadRunner shortReads;
     final SubscriberCountReporter subscriberReporter;
@@ -107,6 +109,7 @@ final class StateMachineComponents {
         startup = new StateMachineStartup(env, state, tasks, shared.authenticator(), users);
         WriteExecutor executor =
                 new WriteExecutor(() -> state.clients().schemas().recorded());
+        failedWrites = executor.failures();
         persistence = new StatePersistence(state, shared, executor, thread, snapshotThread, clients);
         tickScheduler = new ReplicatedTimeTickScheduler(shared.host(), inbox, state, executor, proposer, clients);
         state.proposeTo(new ProposedWriteSender(thread, state, clients::openInternal)::schedule);

@@ -19,6 +19,7 @@ import dev.huck.runtime.env.BatchExecutor;
 import dev.huck.runtime.feed.FeedReader;
 import dev.huck.runtime.machine.DiskStateKeeper;
 import dev.huck.runtime.machine.FailedStepCommand;
+import dev.huck.runtime.machine.FailedWrites;
 import dev.huck.runtime.machine.InternalLogCommands;
 import dev.huck.runtime.machine.ReplicatedState;
 import dev.huck.runtime.message.DigestMessage;
@@ -178,6 +179,10 @@ public final class StateMachineRunner implements RequestOutcomes {
 
     public ReadBarrier readBarrier() {
         return parts.readBarrier;
+    }
+
+    public FailedWrites failedWrites() {
+        return parts.failedWrites;
     }
 
     public FeedReader feedReader() {

@@ -18,7 +18,6 @@ import dev.huck.runtime.machine.ReplicatedState;
 import dev.huck.runtime.machine.StateMachineFault;
 import dev.huck.runtime.request.InternalClient;
 import dev.huck.runtime.request.InternalClients;
-import java.io.IOError;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Decides in the log whether a step that has thrown an {@link Error} is run or dropped, because the step may fail on
+ * Decides in the log whether a step that has thrown an {@link Error} or an I/O exception is run or dropped, because the step may fail on
  * one node and not on another. The failed node stops applying, reports the failure in the log, and reads on until it
  * finds the first decision. Then it rebuilds its state machine, unless that has undone a write which is dropped or tried again.
  *
@@ -154,7 +153,7 @@ public final class FailedStepResolver {
             firstUncompleted = step;
         }
         Policy policy = policies.of(step);
-        boolean isError = thrown instanceof Error && !(thrown instanceof OutOfMemoryError);
+        boolean isError = FailureCauses.mayBeCommand(thrown, state.disk() != null);
         if (policy == Policy.TRIAL && (isError || fault.isCompletedTrial())) {
             PendingDecision tried = new PendingDecision(step, isError ? thrown : null);
             tried.isAfterTrial = true;
@@ -347,15 +346,8 @@ public final class FailedStepResolver {
         return awaited.failure != null
                 && (configuration.members().stream().allMatch(member -> awaited.votes.contains(member.storeId()))
                         || (awaited.isAfterTrial
-                                && !dependsOnNode(awaited.failure)
+                                && !FailureCauses.dependsOnNode(awaited.failure)
                                 && configuration.isQuorum(awaited.votes::contains)));
-    }
-
-    /** Whether a silent member may have completed a step that has failed like this on a large stack. */
-    private static boolean dependsOnNode(Throwable failure) {
-        return failure instanceof LinkageError
-                || failure instanceof IOError
-                || (failure instanceof VirtualMachineError && !(failure instanceof StackOverflowError));
     }
 
     private void send(Kind kind, ApplyStep step, long argument) {

@@ -35,6 +35,7 @@ public final class FeedReader {
     private List<WaitingRead> waiting = new ArrayList<>();
     private long latestWhenChecked;
     private boolean isExpiryScheduled;
+    private volatile @Nullable String laggingConsumer;
 
     public FeedReader(ReplicatedState state, ReadBarrier barrier, BatchExecutor inbox) {
         this.state = state;
@@ -61,6 +62,11 @@ public final class FeedReader {
     /** Replies with the result of a query, which sees all acknowledged writes. */
     public CompletionStage<Consumer<Reply>> query(Function<ReplicatedFeed, Object> query) {
         return passBarrier().thenApply(passed -> answer(query));
+    }
+
+    /** See {@link ReplicatedFeed#laggingConsumer}. Thread-safe. */
+    public @Nullable String laggingConsumer() {
+        return laggingConsumer;
     }
 
     public List<Metric> measurements() {
@@ -130,6 +136,7 @@ public final class FeedReader {
 
     /** Called after a batch has changed the state. */
     public void onApplied() {
+        laggingConsumer = state.clients().feed().laggingConsumer();
         if (!waiting.isEmpty() && latest() != latestWhenChecked) {
             checkWaiting();
         }

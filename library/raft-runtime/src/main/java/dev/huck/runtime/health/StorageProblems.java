@@ -14,12 +14,13 @@ import dev.huck.runtime.memory.HeapMonitor;
 import dev.huck.runtime.metrics.LatencyHistogram;
 import dev.huck.runtime.process.ProblemSources;
 import dev.huck.runtime.process.ProcessResources;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Describes the problems of a node's heap, disks, snapshots and backups for its report to the other members. */
+/** Describes the problems of a node's heap, disks, feeds, writes, snapshots and backups for its report to the other members. */
 public final class StorageProblems {
     private StorageProblems() {}
 
@@ -67,6 +68,24 @@ public final class StorageProblems {
         }
         // One group may be on a slow disk of its own, among many fast ones.
         addSlowSyncs(host, host.metrics()::syncs, "the log of " + group);
+        problems.add(Kind.FEED, self -> {
+            String consumer = runner.feedReader().laggingConsumer();
+            return consumer == null
+                    ? null
+                    : "On node " + self + ", the feed of " + group
+                            + " is more than half full of events that the consumer '"
+                            + consumer
+                            + "' has not read. When it is full, writes that emit get FEEDFULL: start that consumer,"
+                            + " raise RAFT FEED RETAIN, or give up its events with RAFT FEED FORGET.";
+        });
+        problems.add(Kind.FAILED_WRITES, self -> {
+            String failures = runner.failedWrites()
+                    .describe(Instant.EPOCH.plusNanos(host.environment().wallNanos()));
+            return failures == null
+                    ? null
+                    : "Node " + self + " has seen in " + group + " " + failures
+                            + ". Read the node's log, and correct the program.";
+        });
         problems.add(Kind.SNAPSHOTS, self -> {
             String failure = runner.persistence().snapshots().lastFailure();
             return failure == null

@@ -9,7 +9,6 @@ import dev.huck.runtime.blocking.state.BlockedCommand;
 import dev.huck.runtime.blocking.state.PendingSignals;
 import dev.huck.runtime.entry.CommandPosition;
 import dev.huck.runtime.feed.state.ReplicatedFeed;
-import dev.huck.runtime.feed.state.RetainedEvents;
 import dev.huck.runtime.pubsub.state.PendingMessages;
 import dev.huck.runtime.pubsub.state.PublishedMessage;
 import dev.huck.runtime.pubsub.state.SubscriberCountTable;
@@ -72,6 +71,7 @@ public final class AppliedWriteContext implements RedisWriteContext {
     private boolean hasSavepoint;
 
     private @Nullable Runnable undoEvents;
+    private @Nullable String emitter;
 
     private final PendingSignals signals;
     private final PendingMessages messages;
@@ -139,6 +139,7 @@ public final class AppliedWriteContext implements RedisWriteContext {
         nanos = Math.max(entryStamp + toOrdinal, nanos + 1);
         random = null;
         eventsHash = 0;
+        emitter = null;
         hasSavepoint = false;
         undoEvents = null;
     }
@@ -355,14 +356,20 @@ public final class AppliedWriteContext implements RedisWriteContext {
     }
 
     @Override
+    public void admitEvents(String write) {
+        feed.get().admit(write);
+        emitter = write;
+    }
+
+    @Override
     public long emit(byte[] event) {
-        RetainedEvents events = feed.get().events();
+        ReplicatedFeed current = feed.get();
         if (!hasSavepoint) {
-            events.dropSavepoint();
+            current.events().dropSavepoint();
         } else if (undoEvents == null) {
-            undoEvents = events.savepoint();
+            undoEvents = current.savepoint();
         }
-        long position = events.append(event.clone(), term, nanos);
+        long position = current.append(event.clone(), term, nanos, emitter);
         eventsHash = DeterministicHash.mix(DeterministicHash.mix(eventsHash, position), event, 0, event.length);
         return position;
     }

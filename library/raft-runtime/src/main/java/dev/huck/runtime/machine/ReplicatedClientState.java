@@ -133,6 +133,10 @@ public record ReplicatedClientState(
             feed = ReplicatedFeed.read(in);
             format = in.readByte();
         }
+        if (format == ReplicatedFeed.REFUSED_FORMAT) {
+            feed.readRefused(in);
+            format = in.readByte();
+        }
         if (format == TIMERS_FORMAT) {
             format = in.readByte();
         }

@@ -268,6 +268,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
         allowsBlocking = to.members().isEmpty() || to.protocol() >= 3;
         subscriberCounts().onConfiguration(to);
         clients.schemas().onConfiguration(to);
+        clients.feed().setPeerProtocol(to.protocol());
         AddedState.setVersion(instance, to, clients.schemas());
     }
 

@@ -40,6 +40,7 @@ public final class WriteExecutor {
     private final RecordingApplier applier = new RecordingApplier();
     private final ApplyStepPolicies policies = new ApplyStepPolicies();
     private final OutcomeTracker outcomes = new OutcomeTracker();
+    private final FailedWrites failures = new FailedWrites();
     private final Supplier<String> recordedSchema;
     private Consumer<SchemaAware.TimerOutcome> timerListener = call -> {};
     private boolean alwaysBuildsReplies;
@@ -62,6 +63,10 @@ public final class WriteExecutor {
     /** Returns the tracker to which this executor reports the outcome of each step. */
     public OutcomeTracker outcomes() {
         return outcomes;
+    }
+
+    public FailedWrites failures() {
+        return failures;
     }
 
     /** Sets the listener that gets the outcome of each call that a tick has run. */
@@ -112,6 +117,7 @@ public final class WriteExecutor {
                 runWrite(machine, command, context, routed, reply);
             } else if (policy == Policy.DROP) {
                 outcomes.dropped(policies.currentNumber());
+                failures.add(command.name(), context);
                 context.failed();
                 reply.replace(ApplicationErrors.dropped(context.index()));
             } else {
@@ -152,6 +158,9 @@ public final class WriteExecutor {
         try {
             machine.command(applier, command);
             isDeclared = applier.call() == RecordingApplier.ApplierMethod.WRITE;
+            if (isDeclared) {
+                context.admitEvents(command.name());
+            }
             if (isDeclared && applier.mutation() == null) {
                 runHandler(context, reply);
             } else if (isDeclared) {
@@ -165,6 +174,9 @@ public final class WriteExecutor {
                 requireResult(machine, command, context, e);
             }
             context.failed();
+            if (!(e instanceof CommandException || e instanceof MissingArgumentException)) {
+                failures.add(command.name(), context);
+            }
             replyWithError(command, context.index(), e, reply);
             reportOutcome(command, context, reply.lastError(), reply.resultHash());
             return;
@@ -273,6 +285,7 @@ public final class WriteExecutor {
                 lastDroppedTickIndex = context.index();
                 consecutiveDroppedTicks++;
             }
+            failures.add("tick", context);
             reportDroppedTick(machine, context);
             return false;
         }
@@ -348,12 +361,14 @@ public final class WriteExecutor {
                     timersOfTick = ran.size();
                     outcomes.timersRan(policies.currentNumber(), ran, context.ordinal());
                     ran.forEach(timerListener);
+                    ran.forEach(timer -> failures.add(timer, context));
                 }
             }
             return true;
         } catch (UncheckedIOException | IncompatibleProgramException e) {
             throw new StateMachineFault(e);
         } catch (RuntimeException e) {
+            failures.add("tick", context);
             LOG.error("the machine's tick failed at index {}, on every node", context.index(), e);
             return false;
         } catch (Throwable e) {

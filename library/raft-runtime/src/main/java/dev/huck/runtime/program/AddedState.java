@@ -46,10 +46,11 @@ public final class AddedState {
             Configuration next,
             SchemaTable schemas,
             Supplier<Machine> machines) {
+        SchemaAware aware = SchemaAware.of(machine);
         if (before.members().isEmpty()
-                || next.machine() <= before.machine()
                 || next.protocol() < MIN_PROTOCOL
-                || !SchemaAware.of(machine).addsState(next.machine())) {
+                || !((next.machine() > before.machine() && aware.addsState(next.machine()))
+                        || (next.protocol() > before.protocol() && aware.addsStateInProtocol(next.protocol())))) {
             return machine;
         }
         Snapshot snapshot = machine.snapshot();

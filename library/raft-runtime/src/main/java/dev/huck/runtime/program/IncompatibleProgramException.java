@@ -127,6 +127,10 @@ public final class IncompatibleProgramException extends RuntimeException {
     }
 
     private static String describe(Command command, long index, int ordinal) {
+        // A typed service puts the caller and the idempotency key before a call.
+        if (command.name().startsWith("huck.") && command.count() > 1) {
+            return describe(command.carried(1), index, ordinal);
+        }
         String name = command.name().equals("raft") ? "the tick" : "the command '" + shorten(command.name()) + "'";
         return name + " at position " + index + ":" + ordinal + " of the log";
     }

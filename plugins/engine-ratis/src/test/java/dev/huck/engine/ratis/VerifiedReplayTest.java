@@ -81,7 +81,7 @@ class VerifiedReplayTest {
                 @Override
                 public void command(Applier applier, Command command) {
                     if (applier.caller() == Caller.NONE && fails.getAndSet(false)) {
-                        throw new UncheckedIOException(new IOException("a fault that calls for a rebuild"));
+                        throw new OutOfMemoryError("a fault that calls for a rebuild");
                     }
                     super.command(applier, command);
                 }

@@ -26,6 +26,10 @@ public record NodeProblem(Kind kind, String node, String description) {
         HEAP_FULL,
         /** The node's heap will soon be full. */
         HEAP_LOW,
+        /** A named consumer has not read half of what the feed of some group can keep. */
+        FEED,
+        /** Within the last ten minutes, a write has failed by a fault of the program, or a timer has failed or found no room. */
+        FAILED_WRITES,
         /** The node's disk is slow to sync the log of some group. */
         SLOW_DISK,
         /** The node fails to take snapshots of some group. */

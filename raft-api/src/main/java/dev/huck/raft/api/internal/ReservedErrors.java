@@ -25,6 +25,11 @@ public final class ReservedErrors {
         return space < 0 ? error : error.substring(0, space);
     }
 
+    /** Whether a session has refused a command because it keeps too many replies that are not acknowledged. */
+    public static boolean isSessionFull(String error) {
+        return error.startsWith("BUSY session ") && error.contains(" bytes of replies");
+    }
+
     /** Whether an error, as a node sends it, says that the node has not executed the command. */
     public static boolean isRefusal(String error) {
         return REFUSAL_CODES.contains(code(error)) || isMissingGroup(error);

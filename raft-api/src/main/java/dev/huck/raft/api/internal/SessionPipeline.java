@@ -63,6 +63,10 @@ public final class SessionPipeline<R> {
     private long lastCompleted;
 
     private int inFlight;
+
+    /** How many calls may be sent at once. It shrinks when the session has no room for their results, and grows slowly. */
+    private double window = MAX_IN_FLIGHT;
+
     private boolean isChecked;
 
     /** Whether the check of the interface or the opening of the session is in flight. */
@@ -256,6 +260,7 @@ public final class SessionPipeline<R> {
                 return;
             }
             sent.remove();
+            window = Math.min(MAX_IN_FLIGHT, window + 1 / window);
             backoffMillis = 0;
             lastFailure = "";
             lastCompleted = Math.max(lastCompleted, call.number);
@@ -268,6 +273,9 @@ public final class SessionPipeline<R> {
         // A session ends with its group, so its id is not sent to a later group of the same name.
         boolean isSessionEnded =
                 failure.error().startsWith("NOSESSION ") || ReservedErrors.isMissingGroup(failure.error());
+        if (ReservedErrors.isSessionFull(failure.error())) {
+            window = Math.max(1, window / 2);
+        }
         while (!sent.isEmpty()) {
             PendingCall<R> call = sent.removeLast();
             Attempt<R> answer = call.answer;
@@ -333,7 +341,7 @@ public final class SessionPipeline<R> {
         if (isPaused || isOpening || (head != null && head.answer != null)) {
             return;
         }
-        for (PendingCall<R> next = unsent.peek(); next != null && sent.size() < MAX_IN_FLIGHT; next = unsent.peek()) {
+        for (PendingCall<R> next = unsent.peek(); next != null && sent.size() < (int) window; next = unsent.peek()) {
             PendingCall<R> call = next;
             if (call.answer != null) {
                 sent.add(unsent.remove());

@@ -8,11 +8,17 @@ import dev.huck.raft.api.Snapshot;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated state of a group's feed. Replies have positions as text, because some clients round integers beyond 2^53. State
@@ -25,13 +31,86 @@ public final class ReplicatedFeed {
     /** The peer protocol that all members must speak before the log may have a {@linkplain #isChange change}. */
     public static final int MIN_PROTOCOL = 6;
 
+    /** The first byte of the section that follows while the feed refuses writes. */
+    public static final byte REFUSED_FORMAT = 'X';
+
+    /** From this peer protocol on, the feed keeps what a named consumer has not read. */
+    static final int HOLDING_PROTOCOL = 7;
+
     static final int MAX_CONSUMERS = 1_000;
 
     private final RetainedEvents events = new RetainedEvents();
     private final Map<String, Long> consumers = new TreeMap<>();
 
+    /** The writes that have filled the feed, or added to the full feed. Empty while it has room. Never changed, only replaced. */
+    private SortedSet<String> refused = Collections.emptySortedSet();
+
+    /** The consumer that holds back the oldest events; null if none holds any. */
+    private @Nullable String slowest;
+
+    private boolean holdsEvents;
+
     public RetainedEvents events() {
         return events;
+    }
+
+    public void setPeerProtocol(int protocol) {
+        holdsEvents = protocol >= HOLDING_PROTOCOL;
+        updateHold();
+    }
+
+    /** A consumer whose events are already deleted holds nothing back. */
+    private void updateHold() {
+        slowest = consumers.keySet().stream()
+                .filter(name -> holdsEvents && position(name) >= events.earliest())
+                .min(Comparator.comparingLong(this::position))
+                .orElse(null);
+        events.holdAfter(slowest == null ? OptionalLong.empty() : OptionalLong.of(position(slowest)));
+        if (!isFull()) {
+            refused = Collections.emptySortedSet();
+        }
+    }
+
+    private boolean isFull() {
+        return events.heldBytes() >= events.retentionBytes();
+    }
+
+    /** Throws a {@link CommandException} if a write of this name must not begin. */
+    public void admit(String write) {
+        if (!refused.isEmpty() && refused.contains(write)) {
+            throw new CommandException(
+                    "FEEDFULL '" + write + "' emits events, and the feed is full of those that the consumer '" + slowest
+                            + "' has not read; nothing was done: start that consumer, or give up its events with RAFT FEED FORGET");
+        }
+    }
+
+    /**
+     * Adds an event even if the feed is full, so that the running write can finish. Returns the event's position.
+     *
+     * @param write the name by which later writes are refused; null if they can't be
+     */
+    public long append(byte[] content, long term, long nanos, @Nullable String write) {
+        long position = events.append(content, term, nanos);
+        if (write != null && isFull() && !refused.contains(write)) {
+            refused = new TreeSet<>(refused);
+            refused.add(write);
+        }
+        return position;
+    }
+
+    /** See {@link RetainedEvents#savepoint}. */
+    public Runnable savepoint() {
+        Runnable undoEvents = events.savepoint();
+        SortedSet<String> before = refused;
+        return () -> {
+            undoEvents.run();
+            refused = before;
+        };
+    }
+
+    /** Returns the consumer whose unread events take more than half of the retention; null if there is none. */
+    public @Nullable String laggingConsumer() {
+        return events.heldBytes() > events.retentionBytes() / 2 ? slowest : null;
     }
 
     /** Whether an internal command of the log is a subcommand of {@code RAFT FEED}. */
@@ -51,6 +130,7 @@ public final class ReplicatedFeed {
         } else {
             throw CommandException.syntax();
         }
+        updateHold();
     }
 
     /** A position never goes back, because the retry of an earlier commit may arrive late. */
@@ -101,8 +181,10 @@ public final class ReplicatedFeed {
         }
         return List.of(
                 Metric.gauge("huck_feed_bytes", "Size of the feed's retained events.", (double) events.bytesAfter(0)),
-                Metric.gauge("huck_feed_retention_bytes", "Size beyond which the feed deletes events.", (double)
-                        events.retentionBytes()),
+                Metric.gauge(
+                        "huck_feed_retention_bytes",
+                        "Size beyond which the feed deletes events, or refuses writes.",
+                        (double) events.retentionBytes()),
                 ofConsumers(
                         "huck_feed_consumer_lag_bytes",
                         "Size of the retained events that a consumer has not committed.",
@@ -133,6 +215,7 @@ public final class ReplicatedFeed {
         }
         Snapshot retained = events.capture();
         Map<String, Long> positions = new TreeMap<>(consumers);
+        SortedSet<String> refusedWrites = refused;
         return new Snapshot() {
             @Override
             public void writeTo(DataOutput out) throws IOException {
@@ -142,6 +225,13 @@ public final class ReplicatedFeed {
                 for (Map.Entry<String, Long> each : positions.entrySet()) {
                     out.writeUTF(each.getKey());
                     out.writeLong(each.getValue());
+                }
+                if (!refusedWrites.isEmpty()) {
+                    out.writeByte(REFUSED_FORMAT);
+                    out.writeInt(refusedWrites.size());
+                    for (String write : refusedWrites) {
+                        out.writeUTF(write);
+                    }
                 }
             }
 
@@ -160,5 +250,13 @@ public final class ReplicatedFeed {
             feed.consumers.put(in.readUTF(), in.readLong());
         }
         return feed;
+    }
+
+    /** Reads what follows {@link #REFUSED_FORMAT}: the number of names (4 bytes), and the names. */
+    public void readRefused(DataInput in) throws IOException {
+        refused = new TreeSet<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            refused.add(in.readUTF());
+        }
     }
 }

@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The newest events of a feed, in order. State machine thread only.
@@ -45,6 +47,9 @@ public final class RetainedEvents {
     private long lastTerm;
     private long retentionBytes = DEFAULT_RETENTION_BYTES;
     private boolean isRetentionSet;
+
+    /** The events after this one stay whatever their size; null if no consumer needs any. */
+    private @Nullable Event heldAfter;
 
     /** Lowers the default retention for a state on disk, whose commits copy all events. A set or restored retention stays. */
     public void useDiskStateDefault() {
@@ -118,7 +123,7 @@ public final class RetainedEvents {
 
     /** The newest event stays whatever its size, so that a consumer which is up to date can read it. */
     private void trim() {
-        while (bytes() > retentionBytes && count() > 1) {
+        while (bytes() > retentionBytes && count() > 1 && (heldAfter == null || earliest() < heldAfter.position)) {
             Event deleted = event(events.iterator(NO_CONTENT, null, false).next());
             events.remove(key(deleted.position));
             lastDeleted = new Event(deleted.position, NO_CONTENT, deleted.offset);
@@ -126,6 +131,17 @@ public final class RetainedEvents {
                 saved.add(deleted);
             }
         }
+    }
+
+    /** Keeps the events after a position, which must not precede {@link #earliest}. */
+    void holdAfter(OptionalLong position) {
+        heldAfter = position.isEmpty() ? null : floor(position.getAsLong());
+        trim();
+    }
+
+    /** Returns the size of the events that are held. */
+    long heldBytes() {
+        return heldAfter == null ? 0 : last.offset - heldAfter.offset;
     }
 
     void retain(long bytes) {

@@ -94,6 +94,11 @@ public final class DeterminismCheckingMachine extends ForwardingMachine implemen
     }
 
     @Override
+    public boolean addsStateInProtocol(int protocol) {
+        return SchemaAware.of(delegate()).addsStateInProtocol(protocol);
+    }
+
+    @Override
     public boolean needsEarlierSchema() {
         return SchemaAware.of(delegate()).needsEarlierSchema();
     }
