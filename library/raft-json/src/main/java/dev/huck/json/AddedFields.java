@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -100,6 +101,13 @@ final class AddedFields {
     /** Whether the version of a field, or of a sealed type's subclass, is not in use yet. */
     boolean isPending(AnnotatedElement added) {
         return added instanceof Class<?> ? SinceModule.since(added) > version : pending.contains(added);
+    }
+
+    /** Returns the name of a pending field of the state's own class that has lost its initial value. */
+    Optional<String> filledPendingField() {
+        return pending.isEmpty()
+                ? Optional.empty()
+                : ofState.firstChanged(json, state, pending::contains).map(Field::getName);
     }
 
     boolean isSaved(Object owner, Field field, @Nullable Object value) throws JsonProcessingException {

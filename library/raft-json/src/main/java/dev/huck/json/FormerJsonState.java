@@ -29,7 +29,7 @@ final class FormerJsonState {
     }
 
     byte[] write() throws IOException {
-        byte[] others = codec.write();
+        byte[] others = codec.capture().toByteArray();
         // The restore hints follow on a line of their own.
         int end = 0;
         while (end < others.length && others[end] != '\n') {

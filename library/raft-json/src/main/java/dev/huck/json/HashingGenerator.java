@@ -31,6 +31,9 @@ final class HashingGenerator extends GeneratorBase {
     /** These tell apart values of different kinds that have the same bits. They are part of stored checksums. */
     private static final int NULL = 1, BOOLEAN = 2, INTEGER = 3, FLOATING = 4, TEXT = 5, OBJECT = 6, SIZE = 7, KEY = 8;
 
+    /** Stands for a number, or for the punctuation around any other value. */
+    private static final int BYTES_PER_VALUE = 8;
+
     private static final long NO_ELEMENT = 0x5BD1E9955BD1E995L;
 
     private enum Kind {
@@ -91,6 +94,7 @@ final class HashingGenerator extends GeneratorBase {
         long hash = Hashes.of(Hashes.of(at, kind), bits);
         to.isPresent = true;
         to.values += hash;
+        to.bytes += BYTES_PER_VALUE;
         total += hash;
     }
 
@@ -131,6 +135,7 @@ final class HashingGenerator extends GeneratorBase {
             throw new JsonGenerationException("it has a cycle, or is nested too deeply", this);
         }
         inside.isPresent = true;
+        inside.indexedObjects += kind == Kind.OBJECT && inside.type.isRecordType() ? 0 : 1;
         container = new Container(container, kind, inside, location);
     }
 
@@ -197,6 +202,7 @@ final class HashingGenerator extends GeneratorBase {
     public void writeFieldName(SerializableString name) {
         if (container.kind == Kind.OBJECT) {
             path = container.path.field(name.getValue());
+            path.bytes += name.charLength();
             location = Hashes.of(container.location, path.step);
         } else {
             writeFieldName(name.getValue());
@@ -209,6 +215,7 @@ final class HashingGenerator extends GeneratorBase {
         endWholeElement();
         container.size++;
         add(container.path, container.location, KEY, hash);
+        container.path.bytes += key.length();
         path = container.path.elements();
         location = Hashes.of(container.location, hash);
     }
@@ -264,6 +271,7 @@ final class HashingGenerator extends GeneratorBase {
     public void writeString(@Nullable String text) {
         startValue();
         add(path, location, text == null ? NULL : TEXT, text == null ? 0 : hash(text, path.type));
+        path.bytes += text == null ? 0 : text.length();
     }
 
     @Override
@@ -304,6 +312,7 @@ final class HashingGenerator extends GeneratorBase {
     @Override
     public void writeBinary(Base64Variant variant, byte[] bytes, int offset, int length) {
         scalar(TEXT, Hashes.of(bytes, offset, length));
+        path.bytes += length / 3 * 4L;
     }
 
     @Override

@@ -57,7 +57,8 @@ final class JsonChecksum {
         }
     }
 
-    void addTo(StateChecksum checksum) throws IOException {
+    /** Also returns the size that the state has. */
+    JsonSize addTo(StateChecksum checksum) throws IOException {
         clear(root);
         HashingGenerator out = new HashingGenerator(json, root);
         json.writer().withAttribute(AddedFields.class, added).writeValue(out, state);
@@ -74,10 +75,13 @@ final class JsonChecksum {
         }
         // This covers the parts beyond the limit, and a field that Jackson's annotations omit from one of two states.
         checksum.part("all fields" + fingerprint).add(out.total());
+        return JsonSize.of(root);
     }
 
     private static void clear(StatePath path) {
         path.values = 0;
+        path.bytes = 0;
+        path.indexedObjects = 0;
         path.wholeElements = 0;
         path.isPresent = false;
         path.children().forEach(JsonChecksum::clear);

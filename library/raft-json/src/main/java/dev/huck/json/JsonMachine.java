@@ -7,6 +7,7 @@ import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.MemoryAccount;
 import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.WriteContext;
@@ -15,25 +16,33 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A state machine that consists of a plain state object, which is snapshotted as JSON, and a command table. */
-final class JsonMachine implements Machine, SchemaAware {
+final class JsonMachine implements Machine, SchemaAware, MemoryAccount {
     private static final int INITIAL_BUFFER_BYTES = 1 << 16;
 
     private final JsonStateCodec codec;
     private final CommandTable commands;
     private final TickSchedule ticks;
+    private final long fingerprint;
     private final @Nullable JsonWrites writes;
 
     /** Creates a machine that only saves the state of a typed service. */
     JsonMachine(Object state, int newestVersion) {
-        this(state, CommandTable.EMPTY, TickSchedule.NONE, null, newestVersion);
+        this(state, CommandTable.EMPTY, TickSchedule.NONE, null, newestVersion, /* fingerprint= */ 0);
     }
 
     JsonMachine(
-            Object state, CommandTable commands, TickSchedule ticks, @Nullable JsonWrites writes, int newestVersion) {
+            Object state,
+            CommandTable commands,
+            TickSchedule ticks,
+            @Nullable JsonWrites writes,
+            int newestVersion,
+            long fingerprint) {
+        this.fingerprint = fingerprint;
         this.writes = writes;
         this.ticks = ticks;
         this.commands = commands.withOwner(this);
@@ -96,6 +105,26 @@ final class JsonMachine implements Machine, SchemaAware {
     }
 
     @Override
+    public boolean canReadsChangeState() {
+        return true;
+    }
+
+    @Override
+    public long codeFingerprint() {
+        return fingerprint;
+    }
+
+    @Override
+    public Map<String, Long> memoryByKind() {
+        return Map.of(SNAPSHOT, codec.size().snapshotHeapBytes());
+    }
+
+    @Override
+    public Optional<String> outgrownField() {
+        return codec.size().outgrownField();
+    }
+
+    @Override
     public boolean isReplayVerified() {
         return true;
     }
@@ -112,11 +141,13 @@ final class JsonMachine implements Machine, SchemaAware {
 
     @Override
     public Snapshot snapshot() {
-        return Snapshot.blocking(out -> {
-            byte[] json = codec.write();
-            out.writeInt(json.length);
-            out.write(json);
-        });
+        try {
+            return codec.capture();
+        } catch (IOException e) {
+            return Snapshot.blocking(out -> {
+                throw e;
+            });
+        }
     }
 
     @Override

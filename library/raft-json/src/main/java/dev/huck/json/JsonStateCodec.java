@@ -19,9 +19,7 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import dev.huck.raft.api.StateChecksum;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.Map;
 
 /**
@@ -45,7 +43,7 @@ final class JsonStateCodec {
     static final byte WHOLE_MARKER = '\n';
 
     /** Obeys all of Jackson's annotations, as 1.0.0 does. */
-    private static final JsonMapper ANNOTATED = newMapper(new SealedTypeIntrospector());
+    static final JsonMapper ANNOTATED = newMapper(new SealedTypeIntrospector());
 
     private static final class Whole {
         static final JsonMapper JSON = newMapper(new RestAnnotationFilter(), new ExactJdkModule());
@@ -60,6 +58,7 @@ final class JsonStateCodec {
     private final Form whole;
 
     private boolean isWhole;
+    private volatile JsonSize size = JsonSize.NONE;
 
     /**
      * Checks a state, and restores it once, which replaces its hash collections.
@@ -77,7 +76,10 @@ final class JsonStateCodec {
             throw new IOException(e.getMessage(), e);
         }
         JsonRestoreCollectionPreserver initialCollections = new JsonRestoreCollectionPreserver(json, state);
-        restore(json, initialCollections, write(json, json.writer(), initialCollections));
+        restore(
+                json,
+                initialCollections,
+                new JsonSnapshot(json, json.writer(), state, initialCollections).toByteArray());
         whole = new Form(json, state, newestVersion);
         annotated = json == ANNOTATED ? whole : new Form(ANNOTATED, state, newestVersion);
     }
@@ -173,35 +175,23 @@ final class JsonStateCodec {
      *
      * @throws IOException if a restore would yield another state; the message names the field
      */
-    byte[] write() throws IOException {
-        return write(inUse().json, inUse().writer(), inUse().initialCollections);
+    JsonSnapshot capture() throws IOException {
+        ObjectWriter writer = isWhole ? whole.writer().withAttribute(HashOrder.class, true) : annotated.writer();
+        JsonSnapshot snapshot = new JsonSnapshot(inUse().json, writer, state, inUse().initialCollections);
+        if (isWhole) {
+            snapshot.append(WHOLE_MARKER);
+        }
+        return snapshot;
     }
 
-    private byte[] write(JsonMapper json, ObjectWriter writer, JsonRestoreCollectionPreserver initialCollections)
-            throws IOException {
-        ObjectIndex written;
-        try {
-            written = ObjectIndex.write(writer, state, state.getClass());
-        } catch (JsonMappingException e) {
-            throw StateErrors.unwritable(state, e);
-        }
-        Map<String, RestoreHint> hints = new JsonTrialRestore(json, writer, state, written, initialCollections).run();
-        ByteArrayOutputStream rest = new ByteArrayOutputStream();
-        if (!hints.isEmpty()) {
-            rest.write('\n');
-            ANNOTATED.writeValue(rest, hints);
-        }
-        if (isWhole) {
-            rest.write(WHOLE_MARKER);
-        }
-        byte[] all = Arrays.copyOf(written.json(), written.json().length + rest.size());
-        System.arraycopy(rest.toByteArray(), 0, all, written.json().length, rest.size());
-        return all;
+    /** Returns the state's size as of its last checksum. Thread-safe. */
+    JsonSize size() {
+        return size;
     }
 
     void addTo(StateChecksum parts) throws IOException {
         try {
-            inUse().checksum.addTo(parts);
+            size = inUse().checksum.addTo(parts);
         } catch (JsonMappingException e) {
             throw StateErrors.unwritable(state, e);
         }

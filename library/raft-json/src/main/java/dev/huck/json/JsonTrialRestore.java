@@ -50,7 +50,8 @@ final class JsonTrialRestore {
         this.writer = writer;
         this.state = state;
         this.written = written;
-        this.trial = RestoreContext.trial(written, initialCollections);
+        this.trial = RestoreContext.trial(
+                written, initialCollections, writer.getAttributes().getAttribute(HashOrder.class) != null);
     }
 
     /**

@@ -60,7 +60,7 @@ public final class Machines {
         }
         try {
             ServiceInterface methods = ServiceInterface.served(service, implementation instanceof DiskState);
-            ProgramCheck.check(service, methods, implementation.getClass());
+            ProgramCheck.check(methods, implementation.getClass());
             return create(methods, service.cast(implementation));
         } catch (IllegalArgumentException e) {
             throw new HuckException.StartFailed("ERR " + e.getMessage(), e);
@@ -125,7 +125,7 @@ public final class Machines {
         JsonWrites writes = new JsonWrites(state);
         Commands<S> commands = new Commands<>(state, writes);
         declare.accept(commands);
-        ProgramCheck.check(state.getClass(), commands.handlers());
-        return new JsonMachine(state, commands.table(), commands.ticks(), writes, /* newestVersion= */ 1);
+        long fingerprint = ProgramCheck.check(state.getClass(), commands.handlers());
+        return new JsonMachine(state, commands.table(), commands.ticks(), writes, /* newestVersion= */ 1, fingerprint);
     }
 }

@@ -80,7 +80,8 @@ final class ObjectGraph {
         collectionResets.forEach(Runnable::run);
     }
 
-    private static boolean isValue(Class<?> type) {
+    /** Whether a class is primitive, an enum, or an immutable scalar of the JDK. */
+    static boolean isValue(Class<?> type) {
         return type.isPrimitive()
                 || Enum.class.isAssignableFrom(type)
                 || (type.getName().matches("java\\.(lang|time|math)\\.\\w+|java\\.util\\.UUID")

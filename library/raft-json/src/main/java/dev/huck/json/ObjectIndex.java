@@ -1,5 +1,6 @@
 package dev.huck.json;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonStreamContext;
@@ -9,6 +10,8 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.ser.ContextualSerializer;
 import com.fasterxml.jackson.databind.ser.ResolvableSerializer;
@@ -19,6 +22,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,9 +108,21 @@ record ObjectIndex(byte[] json, Map<String, Object> objects) {
             implements ContextualSerializer, ResolvableSerializer {
         private final JsonSerializer<Object> serializer;
         private final boolean writesNumbers;
+        /** The type of a collection whose elements are immutable; otherwise null. */
+        private final @Nullable JavaType immutableContainer;
+
+        IndexingSerializer(JsonSerializer<?> serializer, boolean writesNumbers) {
+            this(serializer, writesNumbers, null);
+        }
+
+        static IndexingSerializer ofContainer(JsonSerializer<?> serializer, JavaType type) {
+            return new IndexingSerializer(serializer, false, LargeCollections.hasImmutableElements(type) ? type : null);
+        }
 
         @SuppressWarnings("unchecked") // the serializer only receives values of the type that Jackson selected it for
-        IndexingSerializer(JsonSerializer<?> serializer, boolean writesNumbers) {
+        private IndexingSerializer(
+                JsonSerializer<?> serializer, boolean writesNumbers, @Nullable JavaType immutableContainer) {
+            this.immutableContainer = immutableContainer;
             this.writesNumbers = writesNumbers;
             this.serializer = (JsonSerializer<Object>) serializer;
         }
@@ -114,7 +130,12 @@ record ObjectIndex(byte[] json, Map<String, Object> objects) {
         @Override
         public void serialize(Object value, JsonGenerator out, SerializerProvider provider) throws IOException {
             add(value, out, provider);
-            serializer.serialize(value, out, provider);
+            serializer.serialize(
+                    provider.getAttribute(LargeCollections.class) instanceof LargeCollections large
+                            ? large.shorten(value, immutableContainer, () -> pointer(out))
+                            : value,
+                    out,
+                    provider);
         }
 
         @Override
@@ -143,7 +164,14 @@ record ObjectIndex(byte[] json, Map<String, Object> objects) {
             JsonSerializer<?> contextual = provider.handleSecondaryContextualization(serializer, property);
             return writesNumbers && (property == null || !holdsAnyNumber(property.getType()))
                     ? contextual
-                    : new IndexingSerializer(contextual, writesNumbers);
+                    : new IndexingSerializer(
+                            contextual, writesNumbers, hasOwnFormat(property) ? null : immutableContainer);
+        }
+
+        private static boolean hasOwnFormat(@Nullable BeanProperty property) {
+            return property != null
+                    && Stream.of(JsonSerialize.class, JsonDeserialize.class, JsonFormat.class)
+                            .anyMatch(annotation -> property.getAnnotation(annotation) != null);
         }
 
         private static boolean holdsAnyNumber(JavaType declared) {

@@ -19,10 +19,12 @@ import org.objectweb.asm.tree.InvokeDynamicInsnNode;
 final class ProgramCheck {
     private static final int MAX_NAMED_MISTAKES = 10;
 
-    /** The mistakes of each state's class, by its interface or the class that declares its commands. A node creates many machines. */
-    private static final ClassValue<Map<Class<?>, List<String>>> KNOWN = new ClassValue<>() {
+    private record Findings(List<String> mistakes, long fingerprint) {}
+
+    /** The findings for each state's class, by its interface or the class that declares its commands. A node creates many machines. */
+    private static final ClassValue<Map<Class<?>, Findings>> KNOWN = new ClassValue<>() {
         @Override
-        protected Map<Class<?>, List<String>> computeValue(Class<?> state) {
+        protected Map<Class<?>, Findings> computeValue(Class<?> state) {
             return new ConcurrentHashMap<>();
         }
     };
@@ -35,25 +37,24 @@ final class ProgramCheck {
         code = new ProgramCode(state);
     }
 
-    /** Checks a typed service. */
-    static void check(Class<?> type, ServiceInterface service, Class<?> state) {
-        refuse(KNOWN.get(state).computeIfAbsent(type, any -> new ProgramCheck(state).mistakesOf(service)));
+    /** Checks a typed service, and returns the fingerprint of its writes. */
+    static long check(ServiceInterface service, Class<?> state) {
+        return accept(List.of(
+                KNOWN.get(state).computeIfAbsent(service.type(), any -> new ProgramCheck(state).examine(service))));
     }
 
-    /** Checks the lambdas that some code has declared as the writes and the tick of a JSON machine. */
-    static void check(Class<?> state, List<Class<?>> handlers) {
-        refuse(handlers.stream()
+    /** Checks the lambdas that some code has declared as the writes and the tick of a JSON machine, and returns their fingerprint. */
+    static long check(Class<?> state, List<Class<?>> handlers) {
+        return accept(handlers.stream()
                 .map(handler -> handler.isHidden() ? handler.getNestHost() : handler)
                 .distinct()
-                .flatMap(host ->
-                        KNOWN
-                                .get(state)
-                                .computeIfAbsent(host, any -> new ProgramCheck(state).mistakesOf(host))
-                                .stream())
+                .map(host -> KNOWN.get(state).computeIfAbsent(host, any -> new ProgramCheck(state).examine(host)))
                 .toList());
     }
 
-    private static void refuse(List<String> mistakes) {
+    private static long accept(List<Findings> findings) {
+        List<String> mistakes =
+                findings.stream().flatMap(each -> each.mistakes.stream()).toList();
         if (!mistakes.isEmpty()) {
             throw new HuckException.StartFailed(
                     "ERR this program's writes could lose data. "
@@ -61,17 +62,18 @@ final class ProgramCheck {
                             + " If such a method affects neither the state nor a result, mark it @Deterministic.",
                     null);
         }
+        return findings.stream().mapToLong(Findings::fingerprint).sum();
     }
 
-    private List<String> mistakesOf(ServiceInterface service) {
+    private Findings examine(ServiceInterface service) {
         Set<Body> writes = reachableFrom(Stream.concat(
                 service.methods().stream().filter(ServiceMethod::isWrite).map(ServiceMethod::javaMethod),
                 MigrationMethod.of(state).stream()));
-        return mistakesIn(writes, reachableFrom(service.methods().stream().map(ServiceMethod::javaMethod)));
+        return examine(writes, reachableFrom(service.methods().stream().map(ServiceMethod::javaMethod)));
     }
 
     /** A lambda's class does not tell its code, so this takes the lambdas of its host whose parameters are the state and a write's context. */
-    private List<String> mistakesOf(Class<?> host) {
+    private Findings examine(Class<?> host) {
         String parameters = "(" + Type.getDescriptor(state) + "Ldev/huck/raft/api/";
         List<Body> writes = new ArrayList<>();
         List<Body> calls = new ArrayList<>();
@@ -93,10 +95,10 @@ final class ProgramCheck {
                         }
                     }
                 });
-        return mistakesIn(code.reachableFrom(writes), code.reachableFrom(calls));
+        return examine(code.reachableFrom(writes), code.reachableFrom(calls));
     }
 
-    private List<String> mistakesIn(Set<Body> writes, Set<Body> calls) {
+    private Findings examine(Set<Body> writes, Set<Body> calls) {
         List<String> mistakes = new ArrayList<>(new DeterminismCheck(code).mistakesIn(writes));
         if (!DiskState.class.isAssignableFrom(state)) {
             UnsavedFieldCheck fields = new UnsavedFieldCheck(code, state);
@@ -108,7 +110,7 @@ final class ProgramCheck {
                         writes, reachableFrom(methodsOf(Snapshottable.class, "snapshot")), loads));
             }
         }
-        return List.copyOf(mistakes);
+        return new Findings(List.copyOf(mistakes), CodeFingerprint.of(writes));
     }
 
     private Stream<Method> methodsOf(Class<?> type, String name) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -82,6 +83,7 @@ final class ProgramCode {
     private final Class<?> state;
     private final String prefix;
     private final Map<String, Optional<ClassNode>> classes = new HashMap<>();
+    private final Map<Map.Entry<Body, Integer>, Body> byMask = new HashMap<>();
 
     ProgramCode(Class<?> state) {
         this.state = state;
@@ -196,6 +198,11 @@ final class ProgramCode {
         return search.reached;
     }
 
+    private Body withDefaults(Body body, int mask) {
+        return byMask.computeIfAbsent(
+                Map.entry(body, mask), any -> new Body(body.owner, KotlinDefaultArguments.forMask(body.method, mask)));
+    }
+
     /** A virtual call may reach each class that the search knows to have instances. */
     private final class Search {
         private final Set<Body> reached = new LinkedHashSet<>();
@@ -236,13 +243,15 @@ final class ProgramCode {
 
         void run() {
             for (Body body = unread.poll(); body != null; body = unread.poll()) {
-                body.method.instructions.forEach(
-                        instruction -> Call.of(instruction).forEach(this::follow));
+                body.method.instructions.forEach(instruction ->
+                        Call.of(instruction).forEach(call -> follow(call, KotlinDefaultArguments.maskOf(instruction))));
             }
         }
 
-        private void follow(Call call) {
-            resolve(call).ifPresent(this::add);
+        private void follow(Call call, OptionalInt mask) {
+            resolve(call)
+                    .map(body -> mask.isEmpty() ? body : withDefaults(body, mask.getAsInt()))
+                    .ifPresent(this::add);
             if (call.name.equals("<init>")) {
                 addInstance(call.owner);
                 // A library calls the methods of an anonymous class, such as a comparator's.

@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  * are repeated, they get the same answers, and have no effect outside their state.
  */
 final class RecordedAnswers {
-    private static final Runnable NO_EFFECT = () -> {};
-
     private record Thrown(RuntimeException exception) {}
 
     private final List<@Nullable Object> answers = new ArrayList<>();
@@ -88,7 +86,9 @@ final class RecordedAnswers {
         try {
             T answer = source.get();
             answers.add(
-                    answer instanceof Runnable ? NO_EFFECT : answer instanceof byte[] bytes ? bytes.clone() : answer);
+                    answer instanceof Runnable
+                            ? (Runnable) () -> {}
+                            : answer instanceof byte[] bytes ? bytes.clone() : answer);
             return answer;
         } catch (RuntimeException e) {
             answers.add(new Thrown(e));

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 final class RestoreContext {
     final Map<String, RestoreHint> hints;
     final JsonRestoreCollectionPreserver initialCollections;
+    /** Whether the state of a trial was written with {@link HashOrder}. */
+    final boolean keepsHashOrder;
 
     private final @Nullable ObjectIndex originals;
     private final IdentityHashMap<Object, String> firstPointers = new IdentityHashMap<>();
@@ -27,18 +29,21 @@ final class RestoreContext {
     private RestoreContext(
             Map<String, RestoreHint> hints,
             JsonRestoreCollectionPreserver initialCollections,
-            @Nullable ObjectIndex originals) {
+            @Nullable ObjectIndex originals,
+            boolean keepsHashOrder) {
+        this.keepsHashOrder = keepsHashOrder;
         this.hints = hints;
         this.initialCollections = initialCollections;
         this.originals = originals;
     }
 
     static RestoreContext restore(Map<String, RestoreHint> hints, JsonRestoreCollectionPreserver initialCollections) {
-        return new RestoreContext(hints, initialCollections, null);
+        return new RestoreContext(hints, initialCollections, null, false);
     }
 
-    static RestoreContext trial(ObjectIndex state, JsonRestoreCollectionPreserver initialCollections) {
-        return new RestoreContext(new TreeMap<>(), initialCollections, state);
+    static RestoreContext trial(
+            ObjectIndex state, JsonRestoreCollectionPreserver initialCollections, boolean keepsHashOrder) {
+        return new RestoreContext(new TreeMap<>(), initialCollections, state, keepsHashOrder);
     }
 
     boolean isTrial() {

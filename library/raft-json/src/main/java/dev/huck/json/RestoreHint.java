@@ -11,10 +11,23 @@ import org.jspecify.annotations.Nullable;
  * @param subclass the name of the object's class, which extends the declared class
  * @param collection the {@linkplain CollectionKind#name name} of a collection's kind, or {@link #FROM_CONSTRUCTOR}
  * @param comparator the {@linkplain CollectionKind#comparator name} of a collection's comparator
+ * @param buckets the {@linkplain HashOrder#bucketsOf buckets} of a hash collection that is written in its own order
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record RestoreHint(
-        @Nullable String sameAs, @Nullable String subclass, @Nullable String collection, @Nullable String comparator) {
+        @Nullable String sameAs,
+        @Nullable String subclass,
+        @Nullable String collection,
+        @Nullable String comparator,
+        @Nullable Integer buckets) {
+    private RestoreHint(
+            @Nullable String sameAs,
+            @Nullable String subclass,
+            @Nullable String collection,
+            @Nullable String comparator) {
+        this(sameAs, subclass, collection, comparator, null);
+    }
+
     static final RestoreHint NONE = new RestoreHint(null, null, null, null);
 
     /** The collection is the one that its owner's constructor creates. */
@@ -28,6 +41,10 @@ record RestoreHint(
         // A class is found by its former name only among the permitted subclasses.
         boolean isRenamed = RenamedSubclassHandler.renamedSubclasses(declared).anyMatch(subclass::equals);
         return new RestoreHint(null, isRenamed ? StoredNames.binaryName(subclass) : subclass.getName(), null, null);
+    }
+
+    static RestoreHint ofBuckets(int buckets) {
+        return new RestoreHint(null, null, null, null, buckets);
     }
 
     static RestoreHint of(CollectionKind kind) {

@@ -13,6 +13,8 @@ import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
 import com.fasterxml.jackson.databind.util.NameTransformer;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -158,12 +160,18 @@ final class RestoreHintDeserializer extends DelegatingDeserializer {
         Object constructed = constructedCollection(in);
         Object original = restore.original(pointer);
         if (original != null && ObjectTraits.isCollection(original)) {
-            RestoreHint needed = deriveHint(CollectionKind.of(original), initial, constructed);
+            Integer buckets = restore.keepsHashOrder ? HashOrder.bucketsOf(original) : null;
+            RestoreHint needed = buckets != null
+                    ? RestoreHint.ofBuckets(buckets)
+                    : deriveHint(CollectionKind.of(original), initial, constructed);
             if (needed != null) {
                 restore.hints.put(pointer, needed);
             }
         }
         RestoreHint hint = restore.hint(pointer);
+        if (hint.buckets() != null && acceptsHashCollection()) {
+            return HashOrder.copy(readContent(in, context), hint.buckets());
+        }
         if (initial == null && restore.isSharedWithDroppedField(pointer) && !isKindKnown(hint, constructed)) {
             throw JsonMappingException.from(
                     in,
@@ -189,21 +197,33 @@ final class RestoreHintDeserializer extends DelegatingDeserializer {
         return CollectionKind.refill(target, content) ? target : content;
     }
 
-    /** Without a hint, the kind was that of the collection's first place, which may have had another declared type. */
-    private boolean isKindKnown(RestoreHint hint, @Nullable Object constructed) {
-        if (hint.equals(RestoreHint.FROM_CONSTRUCTOR)) {
-            return constructed != null;
-        }
-        if (hint.collection() != null || CollectionKind.isSorted(type.getRawClass())) {
-            return true;
-        }
-        // Jackson has already replaced an interface in this reader's type by a class, so only the field tells.
+    /** A later program may declare a sorted or a linked class. Jackson's own type is linked even if the declared one is not. */
+    private boolean acceptsHashCollection() {
+        JavaType declared = declaredType();
+        Class<?> hashed = type.isMapLikeType() ? HashMap.class : HashSet.class;
+        return declared == null ? !CollectionKind.isSorted(type.getRawClass()) : declared.isTypeOrSuperTypeOf(hashed);
+    }
+
+    /** Jackson has already replaced an interface in this reader's type by a class, so only the field tells. */
+    private @Nullable JavaType declaredType() {
         JavaType declared = property == null || property.getMember() == null
                 ? null
                 : property.getMember().getType();
         while (declared != null && !type.getContentType().equals(declared.getContentType())) {
             declared = declared.getContentType();
         }
+        return declared;
+    }
+
+    /** Without a hint, the kind was that of the collection's first place, which may have had another declared type. */
+    private boolean isKindKnown(RestoreHint hint, @Nullable Object constructed) {
+        if (hint.equals(RestoreHint.FROM_CONSTRUCTOR)) {
+            return constructed != null;
+        }
+        if (hint.collection() != null || hint.buckets() != null || CollectionKind.isSorted(type.getRawClass())) {
+            return true;
+        }
+        JavaType declared = declaredType();
         return declared != null && (!declared.isAbstract() || declared.isTypeOrSubTypeOf(List.class));
     }
 

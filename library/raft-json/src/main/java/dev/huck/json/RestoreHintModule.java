@@ -50,13 +50,13 @@ final class RestoreHintModule extends SimpleModule {
         @Override
         public JsonSerializer<?> modifyCollectionSerializer(
                 SerializationConfig config, CollectionType type, BeanDescription bean, JsonSerializer<?> writer) {
-            return new IndexingSerializer(writer, false);
+            return IndexingSerializer.ofContainer(writer, type);
         }
 
         @Override
         public JsonSerializer<?> modifyMapSerializer(
                 SerializationConfig config, MapType type, BeanDescription bean, JsonSerializer<?> writer) {
-            return new IndexingSerializer(writer, false);
+            return IndexingSerializer.ofContainer(writer, type);
         }
     }
 

@@ -20,8 +20,8 @@ record ServiceEvents(ValueCodec codec, int since) {
         return Math.max(since, codec.newestVersion());
     }
 
-    /** Emits what the program of the version in use would emit, which may be nothing. */
-    void emit(WriteContext context, Object event) {
+    /** Emits what the program of the version in use would emit, and returns false if that is nothing. */
+    boolean emit(WriteContext context, Object event) {
         Class<?> type = MethodType.methodType(codec.type().getRawClass()).wrap().returnType();
         if (!type.isInstance(Objects.requireNonNull(event, "an event can't be null"))) {
             throw new IllegalArgumentException("the service emits " + type.getName() + ", not "
@@ -30,13 +30,16 @@ record ServiceEvents(ValueCodec codec, int since) {
         int version = context.version();
         if (version >= newestVersion()) {
             context.emit(asArgument(codec.toArgument(event)).bytes(0));
+            return true;
         } else if (version >= since) {
             StoredReply older = new StoredReply();
             codec.writeResult(event, version, older);
             if (!codec.needsVersionAbove(version, asArgument(older.value()), 0)) {
                 context.emit(older.value());
+                return true;
             }
         }
+        return false;
     }
 
     Object decode(byte[] event) {

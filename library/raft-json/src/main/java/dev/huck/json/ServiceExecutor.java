@@ -51,6 +51,8 @@ final class ServiceExecutor {
     private volatile boolean usesKeys;
 
     /** Throws {@link IllegalArgumentException} for an unsupported field or migration. */
+    private long droppedEvents;
+
     ServiceExecutor(ServiceInterface service, Object implementation, boolean hasTables) {
         this.service = service;
         this.implementation = implementation;
@@ -99,6 +101,7 @@ final class ServiceExecutor {
     }
 
     void useVersion(int inUse) {
+        droppedEvents = inUse == version ? droppedEvents : 0;
         version = inUse;
         if (tables != null) {
             tables.useVersion(inUse);
@@ -485,7 +488,14 @@ final class ServiceExecutor {
         if (events == null) {
             throw new IllegalStateException("to emit events, the service's interface must name their type with @Emits");
         }
-        events.emit(context, event);
+        if (!events.emit(context, event)) {
+            droppedEvents++;
+        }
+    }
+
+    /** Returns how many events this instance has dropped since the version last rose, because they need a later one. */
+    long droppedEvents() {
+        return droppedEvents;
     }
 
     /** The caller must discard the result. */

@@ -32,7 +32,10 @@ final class ServiceInterface {
     private final @Nullable ServiceEvents events;
     private @Nullable Command afterRecovery;
 
+    private final Class<?> type;
+
     private ServiceInterface(Class<?> type) {
+        this.type = type;
         if (!type.isInterface() || type.isSealed()) {
             throw new IllegalArgumentException(type.getName() + " must be an interface that is not sealed");
         }
@@ -92,6 +95,10 @@ final class ServiceInterface {
     private static IllegalArgumentException unsupported(Class<?> type, String method, IllegalArgumentException reason) {
         return new IllegalArgumentException(
                 type.getSimpleName() + "." + method + " is not supported: " + reason.getMessage(), reason);
+    }
+
+    Class<?> type() {
+        return type;
     }
 
     private void add(Class<?> type, Method method) {

@@ -8,6 +8,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ComparableState;
+import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.DroppedTickHandler;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MemoryAccount;
@@ -20,6 +21,7 @@ import dev.huck.raft.api.WriteContext;
 import java.io.IOException;
 import java.lang.reflect.AnnotatedElement;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -203,7 +205,34 @@ abstract class ServiceMachine
 
     @Override
     public final Map<String, Long> memoryByKind() {
-        return executor.memoryByKind();
+        Map<String, Long> bytes = new HashMap<>(executor.memoryByKind());
+        jsonCodec().ifPresent(codec -> bytes.put(SNAPSHOT, codec.size().snapshotHeapBytes()));
+        return bytes;
+    }
+
+    @Override
+    public final Optional<String> outgrownField() {
+        return jsonCodec().flatMap(codec -> codec.size().outgrownField());
+    }
+
+    @Override
+    public final boolean canReadsChangeState() {
+        return !executor.isTransactional() && !(implementation instanceof DiskState);
+    }
+
+    @Override
+    public final long codeFingerprint() {
+        return ProgramCheck.check(service, implementation.getClass());
+    }
+
+    @Override
+    public final Optional<String> earlyUse() {
+        long events = executor.droppedEvents();
+        return events > 0
+                ? Optional.of("dropped " + events + (events == 1 ? " event" : " events"))
+                : jsonCodec()
+                        .flatMap(codec -> codec.addedFields().filledPendingField())
+                        .map(field -> "filled the field " + field + ", which will be reset");
     }
 
     /** The node does not see the flags of this table behind a wrapper that has its own. */

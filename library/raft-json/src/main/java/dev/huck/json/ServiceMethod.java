@@ -226,7 +226,9 @@ final class ServiceMethod {
         String summary = isWrite
                 ? method.getAnnotation(Write.class).value()
                 : method.getAnnotation(Read.class).value();
-        return (isInternal ? spec.flags("internal") : spec).help(summary, parameters.syntax());
+        CommandSpec flagged =
+                isWrite && method.getAnnotation(Write.class).freesMemory() ? spec.flags("frees_memory") : spec;
+        return (isInternal ? flagged.flags("internal") : flagged).help(summary, parameters.syntax());
     }
 
     ServiceSchema.Write describeIn(ServiceSchema schema, Supplier<List<String>> debugNames) {

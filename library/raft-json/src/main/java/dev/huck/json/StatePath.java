@@ -33,6 +33,10 @@ final class StatePath {
     /** If the values are a set's elements: the sum of the hashes of whole elements, which ties their fields together. */
     long wholeElements;
 
+    /** About the length of the values' JSON, with their names. */
+    long bytes;
+    /** The number of collections and objects other than records, which an {@link ObjectIndex} lists. */
+    long indexedObjects;
     /** Whether the current state has this path. */
     boolean isPresent;
 

@@ -238,7 +238,7 @@ class ArgumentLimitsTest {
 
     private static State restored(State state, JsonStateCodec codec) throws IOException {
         State copy = new State();
-        new JsonStateCodec(copy, 1).restore(codec.write());
+        new JsonStateCodec(copy, 1).restore(codec.capture().toByteArray());
         assertEquals(state.trees, copy.trees);
         return copy;
     }

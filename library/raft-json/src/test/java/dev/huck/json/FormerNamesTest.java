@@ -243,7 +243,7 @@ class FormerNamesTest {
         before.all.add(Old.ORDER);
         before.current = new ArrayList<>(List.of("y"));
         before.same = before.current;
-        String old = new String(oldCodec.write(), UTF_8).replace("$Old$", "$New$");
+        String old = new String(oldCodec.capture().toByteArray(), UTF_8).replace("$Old$", "$New$");
         String renamed = withNewNames(old)
                 .replace("\"all\"", "\"orders\"")
                 .replace("byLength", "words")
@@ -257,7 +257,7 @@ class FormerNamesTest {
             assertEquals(List.of("z", "aaa"), List.copyOf(after.words));
             assertSame(after.today, after.same);
             assertInstanceOf(New.Tiger.class, after.pet);
-            assertEquals(old, new String(codec.write(), UTF_8));
+            assertEquals(old, new String(codec.capture().toByteArray(), UTF_8));
         }
     }
 
@@ -275,7 +275,7 @@ class FormerNamesTest {
     void jacksonsAnnotationsApplyToTheFormerName() throws IOException {
         assertEquals(
                 "{\"first_name\":\"a\",\"n\":\"b\"}",
-                new String(new JsonStateCodec(new Annotated(), 1).write(), UTF_8));
+                new String(new JsonStateCodec(new Annotated(), 1).capture().toByteArray(), UTF_8));
     }
 
     record Reused(@Formerly("a") int b, int a) {}

@@ -134,7 +134,7 @@ class SealedInterfacesTest {
         JsonStateCodec codec = new JsonStateCodec(paper, 1);
         paper.draw(DRAWING);
         Paper restored = new Paper();
-        new JsonStateCodec(restored, 1).restore(codec.write());
+        new JsonStateCodec(restored, 1).restore(codec.capture().toByteArray());
         assertEquals(List.of(DRAWING), restored.drawings);
     }
 

@@ -1,5 +1,10 @@
 package dev.huck.json;
 
+import dev.huck.raft.api.Node;
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Machine;
+import org.junit.jupiter.api.Timeout;
+import java.util.function.Supplier;
 import static dev.huck.json.ServiceDriver.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -110,24 +115,31 @@ class WholeStateTest {
 
     @Test
     @Tag("ci")
+    @Timeout(60)
     void nodesAreEqualOnceTheProtocolRises() {
-        int[] protocol = {6};
-        try (TestCluster cluster = TestCluster.of(3, () -> Machines.of(Users.class, new Annotated()))
-                .options(options -> options.protocolMax(protocol[0]))
-                .start()) {
-            protocol[0] = 7;
-            for (int node = 0; node < 3; node++) {
-                cluster.as(Users.class).add("early");
-                cluster.node(node).snapshot().toCompletableFuture().join();
-                cluster.kill(node);
-                cluster.restart(node);
+        Supplier<Machine> program = () -> Machines.of(Users.class, new Annotated());
+        List<Node> upgraded = new ArrayList<>();
+        try (TestCluster cluster = TestCluster.of(3, program).options(options -> options.protocolMax(6)).start()) {
+            try {
+                for (int number = 0; number < 3; number++) {
+                    // Each restart loses the hashes of all users so far.
+                    cluster.node(2).client().as(Users.class).add("early");
+                    cluster.node(number).close();
+                    Node node = Node.open(cluster.directory(number), cluster.node(number).address(), program);
+                    upgraded.add(node);
+                    node.client().as(Users.class).describe();
+                }
+                Client client = upgraded.get(0).client();
+                Users users = client.as(Users.class);
+                while (upgraded.get(0).status().configuration().protocol() < JsonStateCodec.WHOLE_PROTOCOL) {
+                    users.describe();
+                }
+                users.add("late");
+                client.send("raft", "compare").toCompletableFuture().join().orThrow();
+                assertTrue(users.describe().contains("hash=late"));
+            } finally {
+                upgraded.forEach(Node::close);
             }
-            while (!cluster.send("raft", "version").toString().matches("(?s).*protocol-in-use\\D*7.*")) {
-                cluster.as(Users.class).describe();
-            }
-            cluster.as(Users.class).add("late");
-            cluster.send("raft", "compare").orThrow();
-            assertTrue(cluster.as(Users.class).describe().contains("hash=late"));
         }
     }
 

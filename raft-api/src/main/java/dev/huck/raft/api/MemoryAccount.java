@@ -11,6 +11,9 @@ public interface MemoryAccount {
     /** The kind of memory that {@link #trimHistory} frees. */
     String HISTORY = "history";
 
+    /** The kind of memory that is not in use, but that the next snapshot needs. The node keeps it free. */
+    String SNAPSHOT = "snapshot";
+
     /**
      * Estimates the memory of the state, for {@code MEMORY STATS}, the metrics and the status page. Called on the state machine's thread
      * a few times a second, so it must be cheap.
@@ -39,6 +42,15 @@ public interface MemoryAccount {
      */
     default boolean needsMemory(Command write) {
         return false;
+    }
+
+    /**
+     * Names the largest field of a state that has outgrown its kind of snapshots, for the health. May be called on any thread.
+     *
+     * @return empty by default
+     */
+    default Optional<String> outgrownField() {
+        return Optional.empty();
     }
 
     /**

@@ -141,6 +141,36 @@ public interface SchemaAware {
         return false;
     }
 
+    /**
+     * Whether nothing keeps a read from changing the state by mistake. If the checksums of the replicas differ, each of them is then
+     * rebuilt once, even if it belongs to the majority.
+     *
+     * @return false by default
+     */
+    default boolean canReadsChangeState() {
+        return false;
+    }
+
+    /**
+     * Returns a hash of the code that writes run. If that code has changed without a new version, a
+     * {@linkplain Machine#isReplayVerified verified replay} refuses the writes that no recorded checksum covers.
+     *
+     * @return 0, the default, if the code is unknown
+     */
+    default long codeFingerprint() {
+        return 0;
+    }
+
+    /**
+     * Says what writes have stored or emitted for a version that is not in use, and what is therefore dropped. Called on the state
+     * machine's thread.
+     *
+     * @return words such as "dropped 3 events"; empty by default
+     */
+    default Optional<String> earlyUse() {
+        return Optional.empty();
+    }
+
     /** The most commands of one tick whose outcomes are recorded. */
     int MAX_TIMERS_PER_TICK = 128;
 

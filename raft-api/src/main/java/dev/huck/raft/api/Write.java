@@ -9,7 +9,7 @@ import java.lang.annotation.Target;
 /**
  * Marks a method of a {@linkplain Client#as(Class) typed service} that changes the state. The method runs on every
  * node, in log order, so it must be deterministic. In a service with tables, an exception undoes all its changes. In any
- * other service, it undoes none: check first, then change.
+ * other service, an exception that is part of the interface undoes none: check first, then change.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -36,4 +36,11 @@ public @interface Write {
      * @return false by default
      */
     boolean waits() default false;
+
+    /**
+     * Lets the method run even while the heap is full, because it deletes data. A service with tables needs no such mark.
+     *
+     * @return false by default
+     */
+    boolean freesMemory() default false;
 }

@@ -304,7 +304,7 @@ class DivergenceDetectorTest {
     }
 
     @Test
-    void twoOfFiveNodesWithSameWrongStateAreReportedWithoutOutlier() throws IOException {
+    void twoOfFiveNodesWithSameWrongStateAreBothOutliers() throws IOException {
         List<SimulatedNode> all = cluster(5);
         for (SimulatedNode node : all) {
             node.apply(20, node.store <= 2 ? 7 : 0);
@@ -312,7 +312,7 @@ class DivergenceDetectorTest {
         pass(5);
         for (SimulatedNode node : all) {
             assertEquals(7, node.findings.get(0).index());
-            assertEquals(0, node.findings.get(0).outlier());
+            assertEquals(node.store == 2 ? 2 : 1, node.findings.get(0).outlier());
         }
     }
 

@@ -9,6 +9,7 @@ final class FakeReplica implements MemoryAccounts.Replica {
     private final String group;
     private final Machine machine;
     long historyBytes;
+    long snapshotBytes;
 
     FakeReplica(String group, Machine machine, long historyBytes) {
         this.group = group;
@@ -28,7 +29,7 @@ final class FakeReplica implements MemoryAccounts.Replica {
 
     @Override
     public Map<String, Long> memoryByKind() {
-        return Map.of(MemoryAccount.HISTORY, historyBytes);
+        return Map.of(MemoryAccount.HISTORY, historyBytes, MemoryAccount.SNAPSHOT, snapshotBytes);
     }
 
     @Override

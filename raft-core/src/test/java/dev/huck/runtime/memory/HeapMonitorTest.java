@@ -128,6 +128,36 @@ class HeapMonitorTest {
     }
 
     @Test
+    void heapIsFullOnceTheNextSnapshotWouldNotFit() {
+        FakeReplica service = new FakeReplica("service", cache, 0);
+        watch.accounts().add(service);
+        heap.alive = 40;
+        for (long bytes : new long[] {10, 55, 10}) {
+            service.snapshotBytes = bytes;
+            watch.reserveForSnapshots();
+            paused += 10 * SECOND;
+            applied++;
+            assertEquals(bytes == 55, isFull());
+        }
+    }
+
+    @Test
+    void largeHeapIsStoppedForAWarningOnlyIfTheJvmDoesNotCollectItself() {
+        long percent = 40 << 20;
+        heap.size = 100 * percent;
+        heap.alive = 40 * percent;
+        for (int second = 0; second < 300; second += 10) {
+            heap.garbage = second % 50 == 0 ? 0 : 25 * percent;
+            paused += 10 * SECOND;
+            isFull();
+        }
+        assertEquals(0, heap.collections);
+        paused += 60 * SECOND;
+        isFull();
+        assertEquals(1, heap.collections);
+    }
+
+    @Test
     void garbageDoesNotMakeTheHeapCountAsFull() {
         heap.alive = 20;
         heap.garbage = 70;

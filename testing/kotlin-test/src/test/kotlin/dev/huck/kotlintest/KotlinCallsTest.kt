@@ -93,11 +93,11 @@ class KotlinCallsTest {
         override suspend fun pause(how: String) {
             when (how) {
                 "delay" -> delay(1)
-                "withContext" -> withContext(Dispatchers.IO) { add(Order(1, how)) }
-                "launch" -> coroutineScope { launch(Dispatchers.IO) { add(Order(1, how)) } }
+                "withContext" -> withContext(Dispatchers.IO) { add(Order(1, how, UUID(0, 0))) }
+                "launch" -> coroutineScope { launch(Dispatchers.IO) { add(Order(1, how, UUID(0, 0))) } }
                 else -> suspendCoroutine { it.resume(Unit) }
             }
-            add(Order(1, how))
+            add(Order(1, how, UUID(0, 0)))
         }
 
         override suspend fun passGate() {

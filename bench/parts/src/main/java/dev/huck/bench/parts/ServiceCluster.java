@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** The processes of a typed service's nodes, with the JVM's default flags. */
+/** The processes of a typed service's nodes, with the JVM flags that the manual recommends. */
 final class ServiceCluster implements AutoCloseable {
     private final Class<?> mainClass;
     private final String heap;
@@ -51,6 +51,8 @@ final class ServiceCluster implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx" + heap,
+                "-XX:+UseG1GC",
+                "-XX:+ExplicitGCInvokesConcurrent",
                 "-cp",
                 System.getProperty("java.class.path"),
                 mainClass.getName(),

@@ -1,5 +1,7 @@
 package dev.huck.runtime.apply;
 
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.SchemaAware;
 import dev.huck.runtime.disk.IoErrors;
 import dev.huck.runtime.entry.OutcomeRecord;
 import dev.huck.runtime.env.EventThread;
@@ -7,6 +9,7 @@ import dev.huck.runtime.env.NodeEnvironment;
 import dev.huck.runtime.logging.EngineLogger;
 import dev.huck.runtime.program.OutcomeTracker;
 import dev.huck.runtime.storage.OutcomeFile;
+import dev.huck.runtime.storage.ProgramFile;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +45,10 @@ final class OutcomeWriter {
     private volatile Consumer<List<OutcomeRecord>> listener = records -> {};
     private long writtenAt;
     private boolean isScheduled;
+    /** This program, until it has recorded an outcome. */
+    private @Nullable ProgramFile unsavedProgram;
+
+    private boolean isCodeChanged;
     private EventThread.@Nullable Timer endOfPause;
     /** Whether the last write has failed. File thread only. */
     private boolean hasFailed;
@@ -65,8 +72,15 @@ final class OutcomeWriter {
     }
 
     /** Gives the tracker the records of earlier processes. Called before the node starts. */
-    void load() throws IOException {
+    void load(Machine machine) throws IOException {
         if (!environment.isLogVolatile()) {
+            long fingerprint = SchemaAware.of(machine).codeFingerprint();
+            if (isVerified && fingerprint != 0) {
+                ProgramFile own = new ProgramFile(machine.versions().newest(), fingerprint);
+                ProgramFile earlier = ProgramFile.read(environment.disk());
+                unsavedProgram = own.equals(earlier) ? null : own;
+                isCodeChanged = earlier != null && own.isUnannouncedChangeOf(earlier);
+            }
             expectRecorded();
             tracker.startRecording();
         }
@@ -74,6 +88,9 @@ final class OutcomeWriter {
 
     private void expectRecorded() throws IOException {
         tracker.expect(List.of(file.read()), "the files " + OutcomeFile.NAME + "* in this replica's directory");
+        if (isCodeChanged) {
+            tracker.requireChecksums();
+        }
     }
 
     /** Gives the tracker the records once more, for a rebuild. Only allowed if the replay is verified. */
@@ -140,6 +157,11 @@ final class OutcomeWriter {
 
     private void append(List<OutcomeRecord> records) {
         try {
+            if (unsavedProgram != null) {
+                unsavedProgram.write(environment.disk());
+                unsavedProgram = null;
+                isCodeChanged = false;
+            }
             for (OutcomeRecord record : records) {
                 file.append(record);
             }

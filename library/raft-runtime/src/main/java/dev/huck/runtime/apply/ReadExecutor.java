@@ -181,7 +181,7 @@ final class ReadExecutor {
 
     /** Answers the read at the head of a queue; returns false if the read has to wait. */
     boolean answer(ReplyQueue replies, QueuedRead read, ReplySink sink) {
-        String suspect = state.outOfServiceError();
+        String suspect = state.refusal();
         if (suspect != null) {
             replies.guard().refuse(sink, suspect);
             return true;

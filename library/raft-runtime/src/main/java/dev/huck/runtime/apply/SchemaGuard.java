@@ -42,6 +42,7 @@ final class SchemaGuard {
     private boolean isAnnouncing;
     private volatile boolean isAnnounced;
     private volatile String recordedSchema = "";
+    private volatile @Nullable String earlyUse;
 
     /** @param self this node's store id */
     SchemaGuard(
@@ -103,6 +104,7 @@ final class SchemaGuard {
             return;
         }
         wasMember = true;
+        earlyUse = SchemaAware.of(state.machine()).earlyUse().orElse(null);
         recordedSchema = table.recorded();
         boolean hasOtherMembers =
                 configuration.members().size() > 1 && !table.recorded().isEmpty();
@@ -126,6 +128,11 @@ final class SchemaGuard {
     /** Returns the recorded schema; empty if there is none, and until the log is replayed. Thread-safe. */
     String recordedSchema() {
         return recordedSchema;
+    }
+
+    @Nullable
+    String earlyUse() {
+        return earlyUse;
     }
 
     /** Returns the schema of this node's program. Thread-safe. */

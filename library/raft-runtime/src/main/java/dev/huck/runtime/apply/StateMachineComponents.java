@@ -152,8 +152,10 @@ final class StateMachineComponents {
         BlockedCommandWaker wakeups =
                 new BlockedCommandWaker(state, writes, dispatcher.blockedClients()::unblock, subscriptions);
         ReplicaIdentity replica = env.replica();
-        DivergenceStatus divergence =
-                new DivergenceStatus(self, replica == null ? Groups.DEFAULT : replica.group(), env::nanoTime);
+        DivergenceStatus divergence = new DivergenceStatus(
+                self, replica == null ? Groups.DEFAULT : replica.group(), env::nanoTime, () -> proposer.state()
+                        .leader());
+        state.refuseClientsWith(divergence::refusal);
         shared.host().problems().add(NodeProblem.Kind.DIVERGED, divergence::describe);
         rebuilder = new StateMachineRebuilder(
                 inbox, state, executor, replicator, listener, divergence, persistence::lastIndexOfEarlierProgram);

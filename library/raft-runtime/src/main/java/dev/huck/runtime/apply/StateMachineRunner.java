@@ -5,6 +5,7 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.MemoryAccount;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.admin.NodeStatus;
@@ -15,6 +16,7 @@ import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.runtime.comparison.StateComparer;
 import dev.huck.runtime.engine.ReplicatedMachine;
 import dev.huck.runtime.entry.CommandPosition;
+import dev.huck.runtime.entry.SessionTag;
 import dev.huck.runtime.env.BatchExecutor;
 import dev.huck.runtime.feed.FeedReader;
 import dev.huck.runtime.machine.DiskStateKeeper;
@@ -43,6 +45,7 @@ import dev.huck.runtime.snapshot.file.SnapshotStore;
 import dev.huck.runtime.user.AuthenticationUserTable;
 import dev.huck.runtime.user.Authenticator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -213,9 +216,15 @@ public final class StateMachineRunner implements RequestOutcomes {
         return state.outOfServiceError();
     }
 
+    /** See {@link ReplicatedState#refusal}. */
+    public boolean refusesClients() {
+        return state.refusal() != null;
+    }
+
     @Override
     public @Nullable String refusalOf(Command write) {
-        String refusal = state.outOfServiceError();
+        // The node's own commands include those that find the states equal again.
+        String refusal = write.name().equals(SessionTag.ENGINE) ? state.outOfServiceError() : state.refusal();
         refusal = refusal == null ? parts.heap.rejectionFor(write) : refusal;
         // The decision about a failed step must reach the log, as it brings the state machine back into service.
         return refusal != null && FailedStepCommand.decode(write) == null ? refusal : null;
@@ -459,6 +468,11 @@ public final class StateMachineRunner implements RequestOutcomes {
     public void releaseResources() {
         parts.snapshotThread.close();
         clients.closeInProcess();
+    }
+
+    /** See {@link MemoryAccount#outgrownField}. Thread-safe. */
+    public Optional<String> outgrownField() {
+        return state.machine().capability(MemoryAccount.class).flatMap(MemoryAccount::outgrownField);
     }
 
     public VersionRange versions() {

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Saves and restores the state: its snapshots, and the outcomes and the schema against which a replay is checked. State
@@ -84,7 +85,7 @@ public final class StatePersistence {
     void restore() {
         try {
             schemas.checkSavedSchema();
-            outcomes.load();
+            outcomes.load(state.machine());
             state.restoreNewest();
             startIndex = state.index();
             schemas.checkRecordedSchema();
@@ -245,6 +246,11 @@ public final class StatePersistence {
     /** Returns the schema of this node's program; empty if it has none. Thread-safe. */
     public String ownSchema() {
         return schemas.ownSchema();
+    }
+
+    /** Returns {@link dev.huck.raft.api.SchemaAware#earlyUse} as of the last batch; null for none. Thread-safe. */
+    public @Nullable String earlyUse() {
+        return schemas.earlyUse();
     }
 
     /** Sets the listener that gets the outcomes of applied entries, on the state machine thread. It must not block. */

@@ -219,7 +219,7 @@ public final class DivergenceDetector {
     }
 
     /**
-     * A finding is final only if it names the single member that differs from the majority. Until then, members that
+     * A finding is final only if it names a member that differs from the majority. Until then, members that
      * lagged or were down may still decide it.
      */
     private static boolean isSettled(@Nullable StateDivergence finding) {
@@ -421,6 +421,6 @@ public final class DivergenceDetector {
     }
 
     private long findOutlier(DivergenceSearch current) {
-        return Outlier.among(current.groups.values(), state.configuration());
+        return Outlier.among(current.groups.values(), state.configuration(), self, (one, other) -> false);
     }
 }

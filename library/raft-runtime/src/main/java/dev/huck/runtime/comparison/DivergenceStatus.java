@@ -20,9 +20,17 @@ public final class DivergenceStatus {
     /** A rebuild may take less time than an operator's next look at the status, and its cause remains. */
     private static final long REBUILD_REPORTED_NANOS = TimeUnit.MINUTES.toNanos(10);
 
+    private static final String DIFFERS_FROM_LEADER =
+            "MACHINE this node's state differs from the leader's (see RAFT HEALTH); nothing was done, ask another node";
+
     private final long self;
     private final String group;
     private final LongSupplier clock;
+    private final LongSupplier leader;
+    private long lastLeader;
+    /** Spares each command the lock until the first undecided difference. */
+    private volatile boolean hasBeenUndecided;
+
     private Configuration configuration = Configuration.EMPTY;
 
     /** The members that differ from this replica although no majority has decided, each with the finding. */
@@ -35,11 +43,19 @@ public final class DivergenceStatus {
     private boolean isUnrecoverable;
     private long rebuiltAt;
 
-    /** @param clock a monotonic clock */
-    public DivergenceStatus(long self, String group, LongSupplier clock) {
+    /**
+     * @param clock a monotonic clock
+     * @param leader returns the leader's store id, or 0
+     */
+    public DivergenceStatus(long self, String group, LongSupplier clock, LongSupplier leader) {
+        this.leader = leader;
         this.self = self;
         this.group = group;
         this.clock = clock;
+    }
+
+    long self() {
+        return self;
     }
 
     synchronized void onConfiguration(Configuration applied) {
@@ -51,6 +67,7 @@ public final class DivergenceStatus {
         for (long member : finding.others()) {
             if (finding.outlier() == 0 && configuration.member(member) != null) {
                 undecided.put(member, finding);
+                hasBeenUndecided = true;
             } else {
                 undecided.remove(member); // The outlier reports its own problem.
             }
@@ -59,6 +76,23 @@ public final class DivergenceStatus {
             own = finding;
             isRebuilt = false;
         }
+    }
+
+    /** Reports that this replica is rebuilt although no majority has found it wrong. */
+    synchronized void onRebuildWithoutMajority(StateDivergence finding) {
+        own = finding;
+        isRebuilt = false;
+    }
+
+    /** Returns the error for clients while this replica differs from the leader, and no majority decides; otherwise null. */
+    public @Nullable String refusal() {
+        return hasBeenUndecided && differsFromLeader() ? DIFFERS_FROM_LEADER : null;
+    }
+
+    private synchronized boolean differsFromLeader() {
+        long known = leader.getAsLong();
+        lastLeader = known == 0 ? lastLeader : known;
+        return undecided.containsKey(lastLeader);
     }
 
     /** Equal results do not show that the states are equal. */
@@ -74,8 +108,8 @@ public final class DivergenceStatus {
         isUnrecoverable = true;
     }
 
+    /** An undecided difference stays until a comparison finds the states equal. */
     synchronized void onStateReplaced() {
-        undecided.clear();
         isUnrecoverable = false;
         if (own != null && !isRebuilt) {
             isRebuilt = true;
@@ -102,8 +136,8 @@ public final class DivergenceStatus {
         if (!undecided.isEmpty()) {
             return state + " differs from that on " + nodes(undecided.keySet()) + " ("
                     + undecided.values().iterator().next().location()
-                    + "), and no majority shows that a single node is wrong: decide that, and let the other nodes join again with empty"
-                    + " directories.";
+                    + "), and no majority shows which is right, so only the leader's state is served. Move the leadership to a node"
+                    + " with the right data, and let the nodes that differ join again with empty directories.";
         }
         return own != null && clock.getAsLong() - rebuiltAt < REBUILD_REPORTED_NANOS
                 ? state + " differed from that on the other nodes (" + own.location()

@@ -193,11 +193,8 @@ final class StateComparison {
             }
             group.add(member);
         }
-        long outlier = Outlier.among(groups, configuration);
         // A member whose program lacks the differing part agrees with both sides, and so can't decide between them.
-        boolean differsFromAll = outlier != 0
-                && checksums.keySet().stream().noneMatch(other -> other != outlier && agree(outlier, other));
-        return differsFromAll ? outlier : 0;
+        return Outlier.among(groups, configuration, self, this::agree);
     }
 
     private String locate(long other) {

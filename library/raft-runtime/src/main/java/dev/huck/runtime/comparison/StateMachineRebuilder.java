@@ -1,5 +1,6 @@
 package dev.huck.runtime.comparison;
 
+import org.jspecify.annotations.Nullable;
 import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.runtime.coverage.CoverageMark;
@@ -44,6 +45,8 @@ public final class StateMachineRebuilder {
     /** The last index at which checksums differed. Such a difference may have begun right after {@link #equalIndex}. */
     private long differingChecksumIndex;
 
+    /** The last difference that asked for a rebuild, if no majority has found this node wrong in it. */
+    private @Nullable StateDivergence precaution;
     /** The next rebuild must start from a snapshot that was taken before this index. */
     private long rebuildBeforeIndex = Long.MAX_VALUE;
     /** The index of the last snapshot that the replicator asked this node to restore. */
@@ -98,7 +101,11 @@ public final class StateMachineRebuilder {
      * @param index the rebuild starts from a snapshot that was taken before this index
      */
     void rebuildBefore(long index) {
-        state.takeOutOfService("MACHINE this node's state is being rebuilt after a failed command (see the log of the"
+        rebuildBefore(index, "a failed command");
+    }
+
+    private void rebuildBefore(long index, String cause) {
+        state.takeOutOfService("MACHINE this node's state is being rebuilt after " + cause + " (see the log of the"
                 + " node); nothing was done, try again");
         listener.changed();
         rebuildBeforeIndex = Math.min(rebuildBeforeIndex, index);
@@ -107,7 +114,7 @@ public final class StateMachineRebuilder {
 
     /** Asks for the entries from the one in which the state machine was suspended. */
     void requestInterruptedEntry() {
-        replicator.machineResumed(state.index(), requestedIndex);
+        replicator.machineRestarted(state.index(), requestedIndex, /* isRebuilt= */ false);
     }
 
     /** Reports a divergence between this node and other members to the replicator. */
@@ -117,7 +124,40 @@ public final class StateMachineRebuilder {
             differingChecksumIndex = divergence.index();
         }
         status.onDivergence(divergence);
-        replicator.diverged(divergence, again);
+        boolean isOutlier = divergence.outlier() == status.self();
+        boolean isPrecaution = !isOutlier && mayBeChangedByARead(divergence);
+        if (isOutlier || isPrecaution) {
+            precaution = isPrecaution ? divergence : null;
+        }
+        replicator.diverged(divergence, again, isOutlier || isPrecaution);
+    }
+
+    /**
+     * Reads may have changed the majority too. Without a majority the leader keeps its state, because a write that is not
+     * deterministic would get another value than clients have read.
+     */
+    private boolean mayBeChangedByARead(StateDivergence divergence) {
+        return divergence.part() != null
+                && (divergence.outlier() != 0 || !replicator.state().isLeader())
+                && SchemaAware.of(state.machine()).canReadsChangeState();
+    }
+
+    /** Rebuilds a state that may be right, once for a difference, and only with writes that this process has executed. */
+    private void rebuildWithoutReads(StateDivergence divergence, long base) {
+        if (divergenceIndex != 0) {
+            return;
+        }
+        long kept = Math.max(lastKeptIndex(), lastIndexOfEarlierProgram.getAsLong());
+        long first = discardSnapshots(kept + 1, divergence.index(), base);
+        if (first != 0) {
+            LOG.warn("this node rebuilds its state too, because a read may have changed it");
+            divergenceIndex = divergence.index();
+            if (divergence.outlier() == 0) {
+                status.onRebuildWithoutMajority(divergence);
+            }
+            executor.outcomes().restartRecords();
+            rebuildBefore(first, "a difference between the nodes");
+        }
     }
 
     /** Reports that the state was equal to that of other members, so that an earlier rebuild has succeeded. */
@@ -134,11 +174,15 @@ public final class StateMachineRebuilder {
     }
 
     /**
-     * Handles a divergence of this node from all other members; see
+     * Handles a divergence for which this node has asked to be rebuilt; see
      * {@link dev.huck.runtime.engine.ReplicatedMachine#onLocalDivergence}.
      */
     public void onLocalDivergence(long index, long base, boolean again) {
         if (state.outOfServiceError() != null) {
+            return;
+        }
+        if (precaution != null) {
+            rebuildWithoutReads(precaution, base);
             return;
         }
         long first = again ? 0 : discardSuspectSnapshots(index, base);
@@ -176,6 +220,10 @@ public final class StateMachineRebuilder {
      */
     private long discardSuspectSnapshots(long index, long base) {
         long earliest = index == differingChecksumIndex ? Math.min(index, lastKeptIndex() + 1) : index;
+        return discardSnapshots(earliest, index, base);
+    }
+
+    private long discardSnapshots(long earliest, long index, long base) {
         try {
             for (long first = earliest; first <= index; first = state.indexAfterSnapshotFrom(first)) {
                 if (state.discardSnapshotsFrom(first, base)) {
@@ -228,7 +276,7 @@ public final class StateMachineRebuilder {
         status.onStateReplaced();
         listener.replaced();
         LOG.info("the machine was rebuilt up to index {}", state.index());
-        replicator.machineRestarted(state.index(), requestedIndex);
+        replicator.machineRestarted(state.index(), requestedIndex, /* isRebuilt= */ true);
     }
 
     /**

@@ -139,7 +139,7 @@ public interface ReplicatedMachine {
     void onMembershipChanged(boolean isRemoved);
 
     /**
-     * Reports that this node's state differs from the state of all other members. The state machine stops applying
+     * Reports that this node's state differs from that of other members, and may be wrong. The state machine stops applying
      * entries and serving reads. It is rebuilt from a snapshot taken before the diverging entry, unless a rebuild was
      * already tried or no such snapshot exists.
      *

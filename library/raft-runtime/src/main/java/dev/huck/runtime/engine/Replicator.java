@@ -64,21 +64,18 @@ public interface Replicator {
      * @param appliedIndex the index of the last entry that the rebuilt state includes
      * @param requestedIndex the index of the last snapshot that the replicator asked the state machine to restore; 0 if there was
      *     no such request
+     * @param isRebuilt false if the state machine was only suspended, and has kept its state
      */
-    void machineRestarted(long appliedIndex, long requestedIndex);
-
-    /** Like {@link #machineRestarted}, for a state machine that has kept its state. */
-    default void machineResumed(long appliedIndex, long requestedIndex) {
-        machineRestarted(appliedIndex, requestedIndex);
-    }
+    void machineRestarted(long appliedIndex, long requestedIndex, boolean isRebuilt);
 
     /**
      * Reports that the state of this node differs from the state of other members. Only for an engine with peer messages.
      *
      * @param divergence the first differing index, and the members involved
      * @param again whether this node's state machine was already rebuilt because of this divergence
+     * @param needsRebuild whether to call {@link ReplicatedMachine#onLocalDivergence}
      */
-    default void diverged(StateDivergence divergence, boolean again) {}
+    default void diverged(StateDivergence divergence, boolean again, boolean needsRebuild) {}
 
     /** Reports that a snapshot of the state machine is durable, and the last entry that it covers. */
     void snapshotSaved(LogPosition position);

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param index the first log index at which the state digests are known to differ
  * @param exact whether the digests are known to be equal at the preceding index
- * @param outlier the store id of the single member whose digest differs from a majority of the voters; 0 if no such
- *     member is known
+ * @param outlier the store id of a member whose digest differs from a majority of the voters, which is this node if it
+ *     does; 0 if no such member is known
  * @param others the store ids of the members whose digests differ from this node's digest
  * @param part the first part in which the checksums of the states differ; null if the results of writes differ
  */

@@ -107,7 +107,7 @@ public final class FeedReader {
     }
 
     private @Nullable String refusal(long minIndex) {
-        String error = state.outOfServiceError();
+        String error = state.refusal();
         return error == null && Math.max(minIndex, state.unverifiedUntil()) > state.index()
                 ? "LOADING this node is replaying its log; try again"
                 : error;

@@ -147,6 +147,9 @@ public final class ReadinessCheck {
         if (runner.outOfServiceError() != null) {
             return new Check("machine", false, "is being rebuilt");
         }
+        if (runner.refusesClients()) {
+            return new Check("machine", false, "differs from the leader's");
+        }
         if (isStuck(runner.health().stalledNanos())) {
             return new Check("machine", false, "has answered nothing" + FOR_TOO_LONG);
         }

@@ -86,6 +86,18 @@ public final class StorageProblems {
                     : "Node " + self + " has seen in " + group + " " + failures
                             + ". Read the node's log, and correct the program.";
         });
+        problems.add(Kind.EARLY_WRITES, self -> {
+            String use = runner.persistence().earlyUse();
+            return use == null
+                    ? null
+                    : "On node " + self + ", writes of " + group + " have " + use
+                            + ", because the program's version is not in"
+                            + " use yet: upgrade all nodes, and raise a held version.";
+        });
+        problems.add(Kind.LARGE_STATE, self -> runner.outgrownField()
+                .map(field -> "On node " + self + ", the field " + field + " of " + group
+                        + " is so large that snapshots" + " need much heap, and make commands wait: make it a Table.")
+                .orElse(null));
         problems.add(Kind.SNAPSHOTS, self -> {
             String failure = runner.persistence().snapshots().lastFailure();
             return failure == null

@@ -106,6 +106,7 @@ public final class OutOfMemoryWriteGuard {
     public void stop() {
         if (heap != null && account != null) {
             heap.accounts().remove(account);
+            heap.reserveForSnapshots();
         }
     }
 

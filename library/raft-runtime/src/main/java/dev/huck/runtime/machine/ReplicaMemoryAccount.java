@@ -11,6 +11,7 @@ import dev.huck.runtime.request.InternalClients;
 import dev.huck.runtime.user.AclUserTable;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -81,7 +82,12 @@ final class ReplicaMemoryAccount implements MemoryAccounts.Replica {
         account().ifPresent(account -> account.memoryByKind()
                 .forEach((kind, bytes) -> sizes.merge(kind, bytes, Long::sum)));
         sizes.values().removeIf(bytes -> bytes == 0);
+        boolean hasOtherSnapshotSize =
+                !Objects.equals(sizes.get(MemoryAccount.SNAPSHOT), memoryByKind.get(MemoryAccount.SNAPSHOT));
         memoryByKind = Collections.unmodifiableMap(sizes);
+        if (hasOtherSnapshotSize) {
+            heap.reserveForSnapshots();
+        }
         if (sizes.containsKey(MemoryAccount.HISTORY)) {
             heap.limitHistories();
         }

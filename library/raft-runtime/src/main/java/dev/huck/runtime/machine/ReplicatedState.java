@@ -51,6 +51,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     private volatile int restores;
     private volatile @Nullable String outOfServiceError;
     private Consumer<AclUserTable> largeRestoreListener = users -> {};
+    private Supplier<@Nullable String> otherRefusal = () -> null;
     private boolean isSuspended;
     private long index;
     private long term;
@@ -108,6 +109,17 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     @Nullable
     public String outOfServiceError() {
         return outOfServiceError;
+    }
+
+    /** Sets the thread-safe source of an error for clients, for a state that goes on applying entries. Call before the start. */
+    public void refuseClientsWith(Supplier<@Nullable String> error) {
+        otherRefusal = error;
+    }
+
+    /** Returns the error reply for clients while the state is out of service, or must not be shown; otherwise null. Thread-safe. */
+    public @Nullable String refusal() {
+        String error = outOfServiceError;
+        return error != null ? error : otherRefusal.get();
     }
 
     /** Takes the current instance out of service: it serves no more reads and applies no more entries. */

@@ -182,8 +182,9 @@ public final class WriteExecutor {
             return;
         } catch (Throwable e) {
             // An Error or I/O exception has its cause outside the state, so other nodes may not fail.
-            // A wrapper may have state of its own, so the machine itself is asked, and not its capability.
-            throw new StateMachineFault(e, machine instanceof SchemaAware service && service.hasUndone(e));
+            // A wrapper may have state of its own, which the machine inside has not undone.
+            SchemaAware service = SchemaAware.of(machine);
+            throw new StateMachineFault(e, service.equals(machine) && service.hasUndone(e));
         }
         if (!isDeclared) {
             requireResult(machine, command, context, null);

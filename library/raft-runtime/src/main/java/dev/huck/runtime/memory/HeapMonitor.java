@@ -42,6 +42,9 @@ public final class HeapMonitor {
     /** The same for a concurrent collection, which takes longer but stops no client. */
     private static final int CONCURRENT_GC_INTERVAL_FACTOR = 3;
 
+    /** A snapshot may use this much of what a full heap has left. */
+    private static final int SPARE_PERCENT_FOR_SNAPSHOTS = 12;
+
     private static final int LOW_PERCENT = 55;
     private static final int FULL_PERCENT = 68;
 
@@ -52,6 +55,11 @@ public final class HeapMonitor {
 
     /** A heap that is not known to be low is measured for that at most this often. */
     private static final long LOW_CHECK_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** A warning is not worth a long pause, which can cause an election. So the JVM first gets time to collect by itself. */
+    private static final long OWN_COLLECTION_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private static final long MAX_SHORT_PAUSE_BYTES = 256 << 20;
 
     /** Above this usage, writes are refused without waiting for the result of a concurrent collection. */
     private static final int URGENT_PERCENT = 88;
@@ -97,6 +105,7 @@ public final class HeapMonitor {
     private volatile boolean isExhausted;
     private volatile int exhaustedPercent = MIN_EXHAUSTED_PERCENT;
     private volatile long liveBytes;
+    private volatile long reservedBytes;
     private volatile Set<String> admittedCommands = Set.of();
     private volatile boolean isUrgent;
     private volatile boolean collecting;
@@ -108,6 +117,8 @@ public final class HeapMonitor {
     private volatile long collectedAt;
 
     private volatile long lastGcNanos;
+    /** When the usage was last seen to be too small for a low heap. */
+    private long belowLowAt;
     /** The applied index at the time of the last garbage collection. */
     private long collectedIndex;
     /** The time before which a long write starts no garbage collection, because the last one has not freed enough. */
@@ -131,6 +142,7 @@ public final class HeapMonitor {
         this.clock = clock;
         this.longWriteBytes = Math.max(MIN_LONG_WRITE_BYTES, heap.max() / 100 * LONG_WRITE_PERCENT);
         this.collectedAt = clock.getAsLong();
+        this.belowLowAt = collectedAt;
         this.nextLongWriteGcAt = collectedAt;
         this.usageExpiresAt = collectedAt;
     }
@@ -166,6 +178,11 @@ public final class HeapMonitor {
 
     public void admit(Set<String> commands) {
         admittedCommands = Set.copyOf(commands);
+    }
+
+    /** Counts what the next snapshots need as used. Thread-safe. */
+    public void reserveForSnapshots() {
+        reservedBytes = Math.max(0, accounts.snapshotBytes() - heap.max() / 100 * SPARE_PERCENT_FOR_SNAPSHOTS);
     }
 
     /** Keeps the histories of all replicas within their budget. Thread-safe. */
@@ -207,7 +224,13 @@ public final class HeapMonitor {
     /** A heap that is low is measured rarely, because it may stay so for months. */
     private boolean mayHaveCrossedLow(long nanosSinceCollection) {
         if (!wasLow()) {
-            return isAbove(LOW_PERCENT + 3);
+            if (!isAbove(LOW_PERCENT + 3)) {
+                belowLowAt = clock.getAsLong();
+                return false;
+            }
+            return heap.collectsConcurrently()
+                    || heap.used() < MAX_SHORT_PAUSE_BYTES
+                    || Math.min(nanosSinceCollection, clock.getAsLong() - belowLowAt) > OWN_COLLECTION_NANOS;
         }
         return !isAbove(LOW_PERCENT)
                 || nanosSinceCollection > Math.max(IDLE_RECHECK_NANOS, 10 * gcIntervalAfter(lastGcNanos));
@@ -306,7 +329,7 @@ public final class HeapMonitor {
     }
 
     private boolean isAbove(int percent) {
-        return heap.used() > heap.max() / 100 * percent;
+        return heap.used() + reservedBytes > heap.max() / 100 * percent;
     }
 
     private boolean hasReclaimableMemory() {
@@ -333,7 +356,7 @@ public final class HeapMonitor {
 
     private void collect() {
         long began = clock.getAsLong();
-        liveBytes = collectDownTo(heap.max() / 100 * reclaimPercent, this::reclaim);
+        liveBytes = collectDownTo(heap.max() / 100 * reclaimPercent, this::reclaim) + reservedBytes;
         long maxBytes = heap.max();
         boolean now = liveBytes > maxBytes / 100 * (full ? 65 : FULL_PERCENT);
         if (now != full) {

@@ -52,6 +52,13 @@ public final class MemoryAccounts {
         return all;
     }
 
+    /** The groups of a node may take their snapshots at the same time. */
+    long snapshotBytes() {
+        return replicas().stream()
+                .mapToLong(each -> each.memoryByKind().getOrDefault(MemoryAccount.SNAPSHOT, 0L))
+                .sum();
+    }
+
     long reclaimableBytes() {
         return replicas().stream()
                 .mapToLong(each -> each.machine().reclaimableBytes())

@@ -25,6 +25,9 @@ final class ExpectedOutcomes {
 
     private long index;
     private int acceptedSteps;
+    private boolean requiresChecksums;
+    /** It is thrown at the end of the replay, because a different result says more. */
+    private @Nullable IncompatibleProgramException uncoveredStep;
 
     /** @param files tells an operator where the records are */
     ExpectedOutcomes(List<RecordedOutcomes> byNode, String files, boolean isVerified) {
@@ -49,6 +52,16 @@ final class ExpectedOutcomes {
             last = Math.max(last, outcomes.stateIndex());
         }
         return last;
+    }
+
+    void requireChecksums() {
+        requiresChecksums = true;
+    }
+
+    void refuseUncoveredStep() {
+        if (uncoveredStep != null) {
+            throw uncoveredStep;
+        }
     }
 
     void beginEntry(LogEntry entry) {
@@ -96,6 +109,9 @@ final class ExpectedOutcomes {
             throw otherOutcomes > otherResults
                     ? IncompatibleProgramException.outcomeChanged(command, index, ordinal, error, files)
                     : IncompatibleProgramException.resultChanged(command, index, ordinal, files);
+        }
+        if (requiresChecksums && uncoveredStep == null && index > stateIndex()) {
+            uncoveredStep = IncompatibleProgramException.codeChanged(command, index, ordinal, files);
         }
     }
 

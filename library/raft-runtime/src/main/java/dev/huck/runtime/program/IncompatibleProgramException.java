@@ -74,6 +74,17 @@ public final class IncompatibleProgramException extends RuntimeException {
                 files);
     }
 
+    /** A changed program would replay a write whose effect can't be compared. */
+    static IncompatibleProgramException codeChanged(Command command, long index, int ordinal, String files) {
+        return new IncompatibleProgramException(
+                "the code of this program's writes has changed without a new version, and no checksum shows that "
+                        + describe(command, index, ordinal)
+                        + " has the same effect as before the crash. Start the previous"
+                        + " program again, and stop it cleanly before you start this one. To replay the writes with this"
+                        + " program all the same, delete " + files,
+                null);
+    }
+
     private static IncompatibleProgramException replayDiffers(String difference, String files) {
         return new IncompatibleProgramException(
                 difference + ". Start the previous program again, and let the new"

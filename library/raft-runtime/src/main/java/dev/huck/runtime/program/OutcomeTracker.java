@@ -9,6 +9,7 @@ import dev.huck.runtime.entry.OutcomeRecord;
 import dev.huck.runtime.entry.OutcomeRecord.Outcome;
 import dev.huck.runtime.entry.RecordedOutcomes;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,6 +56,11 @@ public final class OutcomeTracker {
         earlier = new ExpectedOutcomes(byNode, fileNames, verified != null);
     }
 
+    /** Makes the replay refuse the expected steps that no checksum covers, because the program's code has changed. */
+    public void requireChecksums() {
+        Objects.requireNonNull(earlier).requireChecksums();
+    }
+
     /** Records the outcomes of all entries after the expected ones, for {@link #drain}. */
     public void startRecording() {
         isRecording = true;
@@ -74,6 +80,13 @@ public final class OutcomeTracker {
             isRecording = false;
             records.discardAll();
         }
+    }
+
+    /** Like {@link #discardRecords}, but records the replay that follows. */
+    public void restartRecords() {
+        boolean wasRecording = isRecording;
+        discardRecords();
+        isRecording = wasRecording;
     }
 
     /** Continues after a state that was loaded from a snapshot. */
@@ -156,6 +169,9 @@ public final class OutcomeTracker {
      * @throws IncompatibleProgramException if an earlier process had another state after this entry
      */
     public void endEntry(LogEntry entry) {
+        if (earlier != null && earlier.lastIndex() <= index && !awaitsRebuild) {
+            earlier.refuseUncoveredStep();
+        }
         if (earlier != null && earlier.lastIndex() < index) {
             hasPassedEarlier = earlier.lastIndex() > 0;
             earlier = null;

@@ -56,11 +56,11 @@ class StateComparisonTest {
     }
 
     @Test
-    void noMemberIsBlamedIfTwoDiffer() {
+    void eachMemberOutsideTheMajorityIsBlamed() {
         StateComparison comparison = among(5, WRONG);
         comparison.add(done(2, WRONG), 0);
         LongStream.of(3, 4, 5).forEach(member -> comparison.add(done(member, RIGHT), 0));
-        assertEquals(new StateDivergence(INDEX, false, 0, Set.of(3L, 4L, 5L), "stock"), comparison.divergence());
+        assertEquals(new StateDivergence(INDEX, false, 1, Set.of(3L, 4L, 5L), "stock"), comparison.divergence());
         assertTrue(comparison.isConclusive());
     }
 

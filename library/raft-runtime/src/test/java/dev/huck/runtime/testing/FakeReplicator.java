@@ -204,12 +204,12 @@ public final class FakeReplicator implements Replicator, Proposer, ClusterAdmin 
     }
 
     @Override
-    public void machineRestarted(long appliedIndex, long restored) {
+    public void machineRestarted(long appliedIndex, long restored, boolean isRebuilt) {
         calls.add("restarted " + appliedIndex);
     }
 
     @Override
-    public void diverged(StateDivergence finding, boolean again) {
+    public void diverged(StateDivergence finding, boolean again, boolean needsRebuild) {
         calls.add("diverged at " + finding.index() + (again ? " again" : ""));
     }
 

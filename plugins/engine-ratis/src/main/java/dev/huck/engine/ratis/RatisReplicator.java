@@ -210,7 +210,7 @@ final class RatisReplicator implements Replicator, RatisStateMachineAdapter.LogL
     }
 
     @Override
-    public void machineRestarted(long appliedIndex, long restoreIndex) {
+    public void machineRestarted(long appliedIndex, long restoreIndex, boolean isRebuilt) {
         inbox.post(() -> {
             try {
                 RaftLog log =

@@ -161,7 +161,7 @@ record ProgramChange(String row, Effect effect, String reason, List<String> edit
                     "double weight;",
                     "double weight; @Since(2) long sales;",
                     "weight +=",
-                    "sales++; weight +="),
+                    "if (CallContext.write().version() >= 2) sales++; weight +="),
             refused(REMOVED_FIELD, "weight", "double weight;", "", "weight += 0.25;", ""),
             safe(
                     REMOVED_FIELD,

@@ -42,6 +42,7 @@ class RandomProgramChangeTest {
     }
 
     @Test
+    @Tag("long")
     @Timeout(Integer.MAX_VALUE) // Each wait has its own timeout, and the number of seeds is open.
     void manyChangesKeepTheAcknowledgedWritesOrSayWhyNot() throws Exception {
         run(Integer.getInteger("huck.change.first", 10), Integer.getInteger("huck.change.seeds", 140));

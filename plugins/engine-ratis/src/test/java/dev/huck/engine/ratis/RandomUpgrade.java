@@ -95,6 +95,11 @@ final class RandomUpgrade {
                 verify();
                 cluster.throwAlarm();
             } catch (Alarm alarm) {
+                if (String.valueOf(alarm.getMessage()).contains("no checksum shows")) {
+                    assertTrue(
+                            procedure == Procedure.KILL || procedure == Procedure.ROLLING_RESTART, alarm.getMessage());
+                    return goBack(alarm);
+                }
                 assertFalse(isHarmless, alarm.getMessage());
                 // A single node that has stopped cleanly executes no write again, and has no other node to differ from.
                 assertFalse(procedure == Procedure.CLEAN_RESTART && size == 1, alarm.getMessage());
@@ -265,7 +270,7 @@ final class RandomUpgrade {
             history.add(step, oldProgram);
             possible.addAll(history.reportsWithOldProgramFor(settledSteps));
         });
-        assertTrue(history.showsTheChange(), "a false alarm: " + reason);
+        assertTrue(history.showsTheChange() || reason.contains("no checksum shows"), "a false alarm: " + reason);
 
         Set<Integer> members = new TreeSet<>(upgraded);
         members.addAll(cluster.programs().keySet());

@@ -135,7 +135,7 @@ public sealed interface NodeEvent {
      *
      * @param index the first log index at which the states differ
      * @param exact false if the states may have differed earlier
-     * @param alone address of the only node that differs from an agreeing majority, if there is one
+     * @param alone address of a node that differs from an agreeing majority, if there is one; of several, this node
      * @param others addresses of the nodes whose state differs from this node's
      */
     record Diverged(long index, boolean exact, Optional<String> alone, List<String> others) implements NodeEvent {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.harness.Await;
 import dev.huck.harness.FileBackedCounter;
+import dev.huck.json.Machines;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
@@ -13,10 +14,12 @@ import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.ForwardingMachine;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Node;
+import dev.huck.raft.api.Read;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.StateChecksum;
+import dev.huck.raft.api.Write;
 import dev.huck.raft.api.admin.NodeProblem;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import dev.huck.raft.testkit.cluster.TestGroup;
@@ -26,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
@@ -37,6 +41,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicas whose writes have equal results, but whose states differ. */
 @Tag("ci")
@@ -91,6 +97,9 @@ class ReplicaComparisonTest {
     private static String call(Node node, String name, Object... arguments) {
         try (Client client = node.client()) {
             Result result = client.send(name, arguments).toCompletableFuture().join();
+            if (result instanceof Result.Int number) {
+                return Long.toString(number.value());
+            }
             return result instanceof Result.Error error ? error.message() : result.asString();
         }
     }
@@ -269,13 +278,77 @@ class ReplicaComparisonTest {
     }
 
     @Test
-    void twoReplicasThatDifferBothKeepServingAndSaySo() throws Exception {
+    void withoutAMajorityOnlyTheLeaderServesAndATransferChoosesTheState() throws Exception {
         try (TestCluster cluster = TestCluster.of(2, this::unreliableBank).start()) {
             isNextFeeWrong.set(true);
             cluster.send("pay");
-            assertContains(compare(cluster.node(1)), "differs");
-            awaitDifference(cluster.node(0), "no majority");
-            assertFalse(cluster.send("pay").isError());
+            Node leader = cluster.node(cluster.leader());
+            Node follower = cluster.node(1 - cluster.leader());
+            assertContains(compare(follower), "differs");
+            awaitDifference(leader, "no majority");
+
+            long served = cluster.send("fees").asLong();
+            assertContains(call(follower, "fees"), "MACHINE this node's state differs from the leader's");
+            assertContains(call(follower, "pay"), "MACHINE");
+            assertFalse(follower.health().isReady());
+
+            leader.transferLeadership(follower.status().id())
+                    .toCompletableFuture()
+                    .join();
+            Await.until(
+                    "the other state is served", () -> call(follower, "fees").equals(Long.toString(100 - served)));
+            Await.until("the former leader refuses", () -> call(leader, "fees").startsWith("MACHINE"));
+        }
+    }
+
+    public interface Queues {
+        @Write
+        void submit(String queue);
+
+        @Read
+        int size(String queue);
+
+        @Read
+        String names();
+    }
+
+    public static final class CarelessQueues implements Queues {
+        private final Map<String, Integer> sizes = new TreeMap<>();
+
+        @Override
+        public void submit(String queue) {
+            sizes.merge(queue, 1, Integer::sum);
+        }
+
+        @Override
+        public int size(String queue) {
+            return sizes.computeIfAbsent(queue, any -> 0);
+        }
+
+        @Override
+        public String names() {
+            return sizes.keySet().toString();
+        }
+    }
+
+    /** Each word names the queue about which one node is asked. */
+    @ParameterizedTest
+    @ValueSource(strings = {"typo typo mail", "one two three"})
+    void statesThatReadsHaveChangedAreRebuiltEvenIfTheyAreTheMajority(String asked) throws Exception {
+        try (TestCluster cluster = TestCluster.of(3, () -> Machines.of(Queues.class, new CarelessQueues()))
+                .start()) {
+            cluster.send("submit", "mail");
+            List<String> queues = List.of(asked.split(" "));
+            for (int node = 0; node < 3; node++) {
+                call(cluster.node(node), "size", queues.get(node));
+            }
+            assertContains(compare(cluster.node(0)), "differs");
+
+            awaitDifference(cluster.node(0), "was rebuilt");
+            for (int number = 0; number < 3; number++) {
+                Node node = cluster.node(number);
+                Await.until("the right state", () -> call(node, "names").equals("[mail]"));
+            }
         }
     }
 

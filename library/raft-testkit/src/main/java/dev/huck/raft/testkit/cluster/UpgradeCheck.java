@@ -3,6 +3,7 @@ package dev.huck.raft.testkit.cluster;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.testkit.cluster.RecordedLog.Start;
 import dev.huck.runtime.node.OfflineReplica;
@@ -128,6 +129,7 @@ final class UpgradeCheck {
             LogEntry entry = log.read(old.index() + 1);
             List<WriteResult> expected = old.apply(entry);
             compareResults(entry.index(), expected, applyToNewProgram(changed, entry));
+            refuseEarlyUse(changed);
             writes += expected.size();
             boolean isLast = entry.index() == end;
             long gap = compared < WRITES_COMPARED_SINGLY || isLast ? 0 : compared / 8;
@@ -141,6 +143,15 @@ final class UpgradeCheck {
                 snapshots.run(old, changed, writes == 0 ? "before the first write" : "after " + lastWrite);
                 exchanged = writes;
             }
+        }
+    }
+
+    private void refuseEarlyUse(OfflineReplica changed) throws UnsafeChangeException {
+        Optional<String> use = SchemaAware.of(changed.machine()).earlyUse();
+        if (use.isPresent()) {
+            throw new UnsafeChangeException("with the new program, " + lastWrite + " has " + use.get()
+                    + ", because its version is not in use yet. Fill a new field and emit a new event only if the write's context"
+                    + " has that version()");
         }
     }
 

@@ -89,7 +89,7 @@ final class SingleNodeReplicator implements Replicator, ClusterAdmin {
     }
 
     @Override
-    public void machineRestarted(long appliedIndex, long restoreIndex) {
+    public void machineRestarted(long appliedIndex, long restoreIndex, boolean isRebuilt) {
         inbox.post(() -> {
             List<LogEntry> again = List.copyOf(entries.subList((int) appliedIndex, entries.size()));
             machine().apply(again, Collections.nCopies(again.size(), null));

@@ -121,6 +121,7 @@ final class EffectExecutor implements RaftEffect.Handler {
         group.duplicateDetector.setConfiguration(configuration);
         group.registration.configurationChanged(configuration);
         group.settings.warnIfOverridden(configuration);
+        group.snapshotCoordinator.onConfiguration(configuration);
         if (group.clocks != null) {
             group.clocks.poller().poll();
         }

@@ -191,21 +191,18 @@ final class RaftReplicator implements Replicator {
     }
 
     @Override
-    public void machineRestarted(long appliedIndex, long restoreIndex) {
-        group.observer.machineRebuilt(appliedIndex);
-        machineResumed(appliedIndex, restoreIndex);
-    }
-
-    @Override
-    public void machineResumed(long appliedIndex, long restoreIndex) {
+    public void machineRestarted(long appliedIndex, long restoreIndex, boolean isRebuilt) {
+        if (isRebuilt) {
+            group.observer.machineRebuilt(appliedIndex);
+        }
         group.mailbox.post(new RaftEvent.StateMachineRebuilt(appliedIndex, restoreIndex));
     }
 
     @Override
-    public void diverged(StateDivergence divergence, boolean again) {
+    public void diverged(StateDivergence divergence, boolean again, boolean needsRebuild) {
         group.mailbox.post((Runnable) () -> {
             group.observer.diverged(divergence, group.raft);
-            if (divergence.outlier() == group.record.storeId()) {
+            if (needsRebuild) {
                 group.machine.onLocalDivergence(
                         divergence.index(), group.raft.base().index(), again);
             }

@@ -5,6 +5,7 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.consensus.RaftEffect;
 import dev.huck.raft.core.consensus.RaftEvent;
+import dev.huck.runtime.cluster.Configuration;
 import dev.huck.runtime.cluster.Member;
 import dev.huck.runtime.coverage.CoverageMark;
 import dev.huck.runtime.engine.ReplicatedMachine;
@@ -91,6 +92,15 @@ final class SnapshotCoordinator {
         List<Member> members =
                 newest == null ? List.of() : newest.configuration().members();
         if (interval.update(files.newestBytes(), members, self)) {
+            events.accept(new RaftEvent.SnapshotIntervalChanged(interval.bytes()));
+        }
+    }
+
+    /** A verified machine may make commands wait for its snapshot. Called only on the event-loop thread. */
+    void onConfiguration(Configuration configuration) {
+        if (files.newest() == null
+                && machine.program().isReplayVerified()
+                && interval.staggerFirst(configuration.members(), self)) {
             events.accept(new RaftEvent.SnapshotIntervalChanged(interval.bytes()));
         }
     }

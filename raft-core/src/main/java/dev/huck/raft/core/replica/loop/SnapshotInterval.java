@@ -25,6 +25,22 @@ final class SnapshotInterval {
         return bytes;
     }
 
+    /**
+     * Gives each member another interval before its first snapshot, unless the options fix the interval.
+     *
+     * @return whether the interval has changed
+     */
+    boolean staggerFirst(List<Member> members, long self) {
+        long usual = options.snapshotEveryBytes();
+        if (options.snapshotIntervalBytes(Long.MAX_VALUE) == usual) {
+            return false;
+        }
+        long later = members.stream().filter(member -> member.storeId() > self).count();
+        long before = bytes;
+        bytes = usual - usual / (2 * Math.max(1L, members.size())) * later;
+        return bytes != before;
+    }
+
     /** Adapts the interval to a new snapshot, and returns whether it has changed. */
     boolean update(long snapshotBytes, List<Member> members, long self) {
         long next = options.snapshotIntervalBytes(snapshotBytes);

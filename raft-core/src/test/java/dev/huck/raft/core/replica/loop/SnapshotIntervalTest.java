@@ -20,6 +20,16 @@ class SnapshotIntervalTest {
             .toList();
 
     @ParameterizedTest
+    @CsvSource({"-3, 4", "5, 5", "7, 6"})
+    void membersTakeTheirFirstSnapshotsInTurn(long self, long sixths) {
+        SnapshotInterval interval = new SnapshotInterval(OPTIONS, 0);
+        interval.staggerFirst(MEMBERS, self);
+        assertEquals(sixths, Math.round(6.0 * interval.bytes() / OPTIONS.snapshotEveryBytes()));
+        interval.update(MEGABYTE, MEMBERS, self);
+        assertEquals(OPTIONS.snapshotEveryBytes(), interval.bytes());
+    }
+
+    @ParameterizedTest
     @CsvSource({"-3, 30", "5, 60", "7, 90"})
     void membersDifferOnlyInTheFirstIntervalAfterALargeSnapshot(long self, long megabytes) {
         SnapshotInterval interval = new SnapshotInterval(OPTIONS, 0);

@@ -1,0 +1,96 @@
+package dev.huck.json;
+
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.huck.raft.api.Snapshot;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+
+/** A state's JSON and its hints, which any thread may write with their length. It has many small arrays, so it is never copied whole. */
+final class JsonSnapshot implements Snapshot {
+    private final JsonMapper json;
+    private final Class<?> stateClass;
+    private final LargeCollections large = new LargeCollections();
+    private final List<byte[]> chunks = new ArrayList<>();
+
+    /**
+     * Writes a state, without changing it.
+     *
+     * @throws IOException if a restore would yield another state; the message names the field
+     */
+    JsonSnapshot(JsonMapper json, ObjectWriter writer, Object state, JsonRestoreCollectionPreserver initialCollections)
+            throws IOException {
+        this.json = json;
+        stateClass = state.getClass();
+        Map<String, RestoreHint> hints;
+        try {
+            ObjectWriter shortening = writer.withAttribute(LargeCollections.class, large);
+            ObjectIndex written = ObjectIndex.write(shortening, state, stateClass);
+            if (large.isEmpty()) {
+                chunks.add(written.json());
+            } else {
+                writer.writeValue(new ChunkStream(), state);
+            }
+            try {
+                hints = new JsonTrialRestore(json, shortening, state, written, initialCollections).run();
+            } catch (IOException e) {
+                if (large.isEmpty()) {
+                    throw e;
+                }
+                // A constructor may insist on all elements of its collection.
+                ObjectIndex whole = ObjectIndex.write(writer, state, stateClass);
+                hints = new JsonTrialRestore(json, writer, state, whole, initialCollections).run();
+            }
+        } catch (JsonMappingException e) {
+            throw StateErrors.unwritable(state, e);
+        }
+        if (!hints.isEmpty()) {
+            append((byte) '\n');
+            chunks.add(JsonStateCodec.ANNOTATED.writeValueAsBytes(hints));
+        }
+    }
+
+    void append(byte last) {
+        chunks.add(new byte[] {last});
+    }
+
+    @Override
+    public void writeTo(DataOutput out) throws IOException {
+        large.check(json, stateClass);
+        long length = chunks.stream().mapToLong(chunk -> chunk.length).sum();
+        if (length > Integer.MAX_VALUE - Long.BYTES) {
+            throw new IOException("the state has more than 2 GiB of JSON: make its largest field a Table");
+        }
+        out.writeInt((int) length);
+        for (byte[] chunk : chunks) {
+            out.write(chunk);
+        }
+    }
+
+    /** Returns what {@link #writeTo} writes after the length. */
+    byte[] toByteArray() throws IOException {
+        large.check(json, stateClass);
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        chunks.forEach(all::writeBytes);
+        return all.toByteArray();
+    }
+
+    private final class ChunkStream extends OutputStream {
+        @Override
+        public void write(int value) {
+            append((byte) value);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) {
+            chunks.add(Arrays.copyOfRange(bytes, offset, offset + length));
+        }
+    }
+}

@@ -1,0 +1,156 @@
+package dev.huck.json;
+
+import java.nio.charset.StandardCharsets;
+import static dev.huck.json.ServiceDriver.assertFails;
+import static dev.huck.json.ServiceDriver.bytesOf;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.MemoryAccount;
+import dev.huck.raft.api.Read;
+import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.Write;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Checks the snapshots of a state in plain fields that has grown large. */
+class LargeStateTest {
+    private static final ThreadLocal<long[]> CREATED_JOBS = ThreadLocal.withInitial(() -> new long[1]);
+
+    interface Jobs {
+        @Write
+        void fill(int count);
+
+        @Write
+        void open(int count);
+
+        @Write(freesMemory = true)
+        void clear();
+
+        @Write
+        void addUnreadable();
+
+        @Read
+        String describe();
+    }
+
+    record Job(long id, String payload, Instant created) {
+        Job {
+            CREATED_JOBS.get()[0]++;
+        }
+    }
+
+    /** Its constructor changes the text again whenever it is read. */
+    record Note(String text) {
+        Note {
+            text = text.startsWith("!") ? text + "!" : text;
+        }
+    }
+
+    record Year(List<Integer> days) {
+        Year {
+            if (days.size() != 365) {
+                throw new IllegalArgumentException("a year has 365 days");
+            }
+        }
+    }
+
+    static final class Calendar {
+        final Year year = new Year(IntStream.range(0, 365).boxed().toList());
+    }
+
+    static final class Account {
+        long balance;
+    }
+
+    static final class State implements Jobs {
+        private final Map<Long, Job> jobs = new TreeMap<>();
+        private final List<Note> notes = new ArrayList<>();
+        private final List<Account> accounts = new ArrayList<>();
+
+        @Override
+        public void fill(int count) {
+            for (long id = jobs.size(), end = id + count; id < end; id++) {
+                jobs.put(id, new Job(id, "send the mail number " + id, Instant.EPOCH));
+            }
+        }
+
+        @Override
+        public void open(int count) {
+            IntStream.range(0, count).forEach(any -> accounts.add(new Account()));
+        }
+
+        @Override
+        public void clear() {
+            jobs.clear();
+        }
+
+        @Override
+        public void addUnreadable() {
+            IntStream.range(0, 2000).forEach(number -> notes.add(new Note(number == 1500 ? "!" : "fine")));
+        }
+
+        @Override
+        public String describe() {
+            return jobs.size() + " " + jobs.hashCode();
+        }
+    }
+
+    private final ServiceDriver driver = new ServiceDriver(Jobs.class, new State());
+
+    @Test
+    void commandsDoNotWaitWhileRecordsAreReadBack() throws IOException {
+        driver.apply("fill", 5000);
+        String before = driver.apply("describe");
+        long created = CREATED_JOBS.get()[0];
+        Snapshot snapshot = driver.machine.snapshot();
+        assertFalse(snapshot.isBlocking());
+        assertTrue(CREATED_JOBS.get()[0] - created < 100);
+
+        driver.apply("fill", 10);
+        assertEquals(
+                before,
+                new ServiceDriver(Jobs.class, new State()).restore(snapshot).apply("describe"));
+    }
+
+    @Test
+    void recordThatARestoreWouldChangeFailsTheSnapshotWhereverItIs() {
+        driver.apply("addunreadable");
+        assertFails(IOException.class, "State.notes", () -> bytesOf(driver.machine.snapshot()));
+    }
+
+    @Test
+    void constructorMayInsistOnAllElementsOfItsList() throws IOException {
+        byte[] json = new JsonStateCodec(new Calendar(), 1).capture().toByteArray();
+        assertTrue(new String(json, StandardCharsets.UTF_8).endsWith(",364]}}"));
+    }
+
+    @Test
+    void markedWriteIsKnownToFreeMemory() {
+        assertTrue(driver.machine.freesMemory(Command.of("clear")));
+        assertFalse(driver.machine.freesMemory(Command.of("fill", 1)));
+    }
+
+    @Test
+    void heapForASnapshotIsEstimatedAndTheCostliestFieldIsNamed() throws IOException {
+        driver.apply("fill", 20_000);
+        driver.checksum();
+        long length = bytesOf(driver.machine.snapshot()).length;
+        long estimate = driver.machine.memoryByKind().getOrDefault(MemoryAccount.SNAPSHOT, 0L);
+        assertTrue(estimate >= length && estimate < 2 * length, estimate + " for " + length);
+        assertEquals(Optional.empty(), driver.machine.outgrownField());
+
+        driver.apply("open", 150_000);
+        driver.checksum();
+        assertEquals(Optional.of("accounts"), driver.machine.outgrownField());
+    }
+}
