@@ -1,10 +1,10 @@
 # Builds the image for compose.yaml and the Helm chart. Its entry point is the coordinator; /opt/huck-clone/bin/clone is the Redis clone.
-FROM maven:3-eclipse-temurin-17 AS build
+FROM maven:3-eclipse-temurin-25 AS build
 WORKDIR /huck
 COPY . .
 RUN mvn -B -ntp -pl example-clone,apps/coordination,apps/huck-log -am -Dmaven.test.skip=true package
 
-FROM eclipse-temurin:17-jre
+FROM eclipse-temurin:25-jre
 # The chart's hooks need these programs.
 RUN apt-get update && apt-get install -y --no-install-recommends curl jq redis-tools && rm -rf /var/lib/apt/lists/*
 RUN useradd --system --uid 7481 huck && install -d -o huck /data /backups && ln -s /opt/huck-log/bin/huck-log /usr/local/bin/

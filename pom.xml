@@ -56,6 +56,7 @@
   </modules>
 
   <properties>
+    <!-- The build needs JDK 25. The jars also run on 17, as the programs that were written for 1.0.0 do. -->
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
@@ -96,48 +97,48 @@
     <!-- Libraries. -->
     <archunit.version>1.5.1</archunit.version>
     <asm.version>9.11.1</asm.version>
-    <awaitility.version>4.4.0</awaitility.version>
-    <aws-sdk.version>2.61.7</aws-sdk.version>
-    <chronicle-core.version>2026.5</chronicle-core.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
+    <chronicle-core.version>2026.7</chronicle-core.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
     <gdx-jnigen-loader.version>2.5.2</gdx-jnigen-loader.version>
     <gson.version>2.15.0</gson.version>
     <guava-testlib.version>33.8.0-jre</guava-testlib.version>
-    <hash4j.version>0.31.0</hash4j.version>
+    <hash4j.version>0.32.0</hash4j.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.23.0</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <jedis.version>8.0.2</jedis.version>
     <!-- jffi and jnr-ffi are held, because jffi 1.4.7 lacks its module name; see their dependencies below. -->
     <jffi.version>1.3.15</jffi.version>
-    <jmdns.version>3.6.5</jmdns.version>
+    <jmdns.version>3.6.6</jmdns.version>
     <jmh.version>1.37</jmh.version>
     <jnr-ffi.version>2.2.19</jnr-ffi.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
-    <kotlin.version>2.4.21</kotlin.version>
+    <kotlin.version>2.5.0</kotlin.version>
     <kotlin-coroutines.version>1.11.0</kotlin-coroutines.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
-    <lmdbjava.version>0.9.3</lmdbjava.version>
-    <lmdbjava.native.version>0.9.33-5</lmdbjava.native.version>
+    <lmdbjava.version>0.10.0</lmdbjava.version>
+    <lmdbjava.native.version>0.9.38-2</lmdbjava.native.version>
     <logback.version>1.6.10</logback.version>
     <luajava.version>4.0.2</luajava.version>
     <micrometer.version>1.18.1</micrometer.version>
-    <micrometer-tracing.version>1.8.0</micrometer-tracing.version>
+    <micrometer-tracing.version>1.8.1</micrometer-tracing.version>
     <netty.version>4.2.22.Final</netty.version>
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.15</postgresql.version>
-    <redisson.version>4.8.0</redisson.version>
+    <redisson.version>4.9.0</redisson.version>
     <redis-replicator.version>3.11.0</redis-replicator.version>
     <rocksdb.version>11.14.0</rocksdb.version>
-    <selenium.version>4.53.0</selenium.version>
+    <selenium.version>4.55.0</selenium.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <!-- The starter is compiled and tested with Spring Boot 3, and the ledger with Spring Boot 4. Boot's BOM is not imported,
          because every build, even that of a launcher, would download it. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot4.version>4.2.1</spring-boot4.version>
-    <xchart.version>4.0.3</xchart.version>
+    <xchart.version>4.0.4</xchart.version>
 
     <!-- The Raft libraries that the profile "peers" benchmarks, and a serializer for the library that has none. Ratis is also
          an engine. These versions change only together with the figures in docs/reference/performance.md. -->
@@ -147,34 +148,31 @@
     <microraft.version>0.9</microraft.version>
     <ratis.version>3.3.0</ratis.version>
 
-    <!-- Tools that read the source. Error Prone after 2.42 needs JDK 21 to run, and its plug-in NullAway is updated with it.
-         The formatter is held, because another version may reformat every file. -->
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.12.10</nullaway.version>
-    <!-- Whether NullAway checks type arguments too. JDK 17's javac doesn't read their annotations from class files, so
-         NullAway would report false errors; on JDK 22 and later, -Dnullaway.jspecify=true works. -->
+    <!-- Tools that read the source. -->
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <!-- Whether NullAway checks type arguments too. -->
     <nullaway.jspecify>false</nullaway.jspecify>
-    <palantir-java-format.version>2.74.0</palantir-java-format.version>
+    <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
     <!-- Tools that measure the tests. -->
     <jacoco.version>0.8.16</jacoco.version>
-    <pitest.version>1.30.2</pitest.version>
+    <pitest.version>1.31.0</pitest.version>
     <pitest-junit5-plugin.version>1.2.3</pitest-junit5-plugin.version>
 
-    <!-- Plugin versions. The plugins that also run on the BOM are in library/huck-bom/pom.xml. Newer versions of the
-         exec and license plugins do not run on Maven 3.8.7, which Debian 12 has. -->
+    <!-- Plugin versions. The plugins that also run on the BOM are in library/huck-bom/pom.xml. -->
     <cyclonedx-maven-plugin.version>2.9.3</cyclonedx-maven-plugin.version>
-    <exec-maven-plugin.version>3.6.4</exec-maven-plugin.version>
-    <license-maven-plugin.version>2.7.1</license-maven-plugin.version>
+    <exec-maven-plugin.version>3.8.1</exec-maven-plugin.version>
+    <license-maven-plugin.version>2.11.1</license-maven-plugin.version>
     <maven-assembly-plugin.version>3.8.0</maven-assembly-plugin.version>
     <maven-compiler-plugin.version>3.16.0</maven-compiler-plugin.version>
     <maven-dependency-plugin.version>3.11.0</maven-dependency-plugin.version>
-    <maven-enforcer-plugin.version>3.7.0</maven-enforcer-plugin.version>
+    <maven-enforcer-plugin.version>3.8.0</maven-enforcer-plugin.version>
     <maven-jar-plugin.version>3.5.1</maven-jar-plugin.version>
     <maven-javadoc-plugin.version>3.12.0</maven-javadoc-plugin.version>
     <maven-resources-plugin.version>3.5.0</maven-resources-plugin.version>
-    <maven-source-plugin.version>3.4.0</maven-source-plugin.version>
-    <maven-surefire.version>3.6.1</maven-surefire.version>
+    <maven-source-plugin.version>3.5.0</maven-source-plugin.version>
+    <maven-surefire.version>3.7.0</maven-surefire.version>
     <!-- The version that maven-compiler-plugin uses. -->
     <plexus-compiler.version>2.17.0</plexus-compiler.version>
   </properties>
@@ -609,10 +607,10 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8.7,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
               </rules>
             </configuration>

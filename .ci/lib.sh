@@ -103,7 +103,7 @@ install_promtool() {
 
 # install_node_clients MODULE
 install_node_clients() {
-  command -v npm >/dev/null || debian nodejs npm
+  [[ $(node -v 2>/dev/null) =~ ^v(2[6-9]|[3-9][0-9]) ]] || conda_program nodejs=26 node npm
   (cd "$1/src/test/node" && npm ci --silent) || skipped "installing the clients of node for $1: npm failed"
 }
 
@@ -113,24 +113,30 @@ jdk_version() {
   "$1/bin/javac" -version 2>&1 | sed -n 's/^javac \([0-9]*\).*/\1/p'
 }
 
-# Sets jdk25 to JAVA25_HOME or to a JDK 25 of the system, and installs one if there is none.
-find_jdk_25() {
-  for jdk25 in ${JAVA25_HOME:+"$JAVA25_HOME"} ${JAVA_HOME:+"$JAVA_HOME"} /usr/lib/jvm/*25*; do
-    [[ $(jdk_version "$jdk25") != 25 ]] || return 0
+# find_jdk VERSION: sets jdk to JAVA_HOME, JAVA<VERSION>_HOME or a JDK of the system with that version, and installs one if there is none.
+find_jdk() {
+  local named=JAVA$1_HOME
+  for jdk in ${JAVA_HOME:+"$JAVA_HOME"} ${!named:+"${!named}"} /usr/lib/jvm/*"$1"*; do
+    [[ $(jdk_version "$jdk") != "$1" ]] || return 0
   done
-  jdk25=$tools/openjdk/lib/jvm
-  conda openjdk=25 && return 0
-  skipped 'everything on JDK 25: none was found or could be installed; set JAVA25_HOME'
+  jdk=$tools/jdk$1/openjdk/lib/jvm
+  tools=$tools/jdk$1 conda "openjdk=$1" && return 0
+  skipped "everything on JDK $1: none was found or could be installed; set $named"
   return 1
 }
 
+# Chooses JDK 25 and Maven 3.10. No distribution has that Maven, so an older one fetches it.
 install_maven() {
-  [[ -n ${JAVA_HOME:-} ]] || command -v javac >/dev/null || debian openjdk-17-jdk-headless
+  local version=3.10.3
+  find_jdk 25
+  export JAVA_HOME=$jdk PATH=$jdk/bin:$tools/apache-maven-$version/bin:$PATH
   command -v mvn >/dev/null || debian maven
-  command -v mvn >/dev/null || {
-    echo 'Maven 3.8.7 or later and JDK 17 or later are needed: install them' >&2
-    exit 1
-  }
+  [[ $(mvn -B -v) =~ Maven\ (3\.[1-9][0-9]|[4-9]) ]] && return 0
+  say "installing Maven $version"
+  mkdir -p "$tools"
+  (cd / && mvn -B -q dependency:unpack "-Dartifact=org.apache.maven:apache-maven:$version:tar.gz:bin" \
+    "-DoutputDirectory=$tools" "-Dproject.basedir=$tools" "-DmarkersDirectory=$tools/markers")
+  hash -r
 }
 
 # Installs the programs that the tests of both .ci/run and .ci/long need.

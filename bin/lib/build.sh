@@ -81,7 +81,7 @@ build_if_stale() {
 # build [FLAG…]: builds only $module and its dependencies, without their tests.
 build() {
   command -v mvn >/dev/null || {
-    echo "$program: it has to be built, and mvn (Maven 3.8.7 or later) is not on the path" >&2
+    echo "$program: it has to be built, and mvn (Maven 3.10 or later) is not on the path" >&2
     return 1
   }
   local target=$root/$module/target

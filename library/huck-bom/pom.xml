@@ -167,7 +167,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.0.0</version>
+          <version>3.12.0</version>
         </plugin>
       </plugins>
     </pluginManagement>
