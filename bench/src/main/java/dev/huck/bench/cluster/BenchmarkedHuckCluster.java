@@ -97,8 +97,9 @@ public final class BenchmarkedHuckCluster implements ServerUnderTest, PausableSe
 
     @Override
     public String address() throws IOException {
-        String plain =
-                Await.retrying("leader", () -> OneShotClient.call(nodes.get(0).address(), "RAFTLEADER").stream()
+        String plain = Await.retrying(
+                "leader",
+                () -> OneShotClient.call(nodes.get(0).address(), "RAFTLEADER").stream()
                         .filter(line -> !line.isEmpty())
                         .findFirst()
                         .orElse(null));

@@ -60,17 +60,12 @@ public final class BarChart {
                 body.append(bar(bar, y, largest));
             }
         }
-        return String.format(
-                Locale.ROOT,
-                """
+        return String.format(Locale.ROOT, """
                 <svg xmlns="http://www.w3.org/2000/svg" width="%1$d" height="%2$d" viewBox="0 0 %1$d %2$d" \
                 font-family="sans-serif" font-size="13">
                 <rect width="%1$d" height="%2$d" fill="white"/>
                 %3$s</svg>
-                """,
-                WIDTH,
-                y + MARGIN,
-                body);
+                """, WIDTH, y + MARGIN, body);
     }
 
     private static String bar(Bar bar, int baseline, double largest) {

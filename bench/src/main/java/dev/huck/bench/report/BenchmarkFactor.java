@@ -28,7 +28,8 @@ record BenchmarkFactor(String title, Function<BenchmarkCase, Object> value, Comp
 
     /** Whether a benchmark case equals the base case in all other factors. */
     boolean isVariedAlone(BenchmarkCase cell) {
-        return ALL.stream().filter(other -> !other.equals(this)).allMatch(other -> other.of(cell)
-                .equals(other.of(BenchmarkCase.BASE)));
+        return ALL.stream()
+                .filter(other -> !other.equals(this))
+                .allMatch(other -> other.of(cell).equals(other.of(BenchmarkCase.BASE)));
     }
 }

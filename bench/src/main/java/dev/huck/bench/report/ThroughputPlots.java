@@ -20,8 +20,9 @@ final class ThroughputPlots {
     private final Map<BenchmarkCase, Double> perSecond;
 
     ThroughputPlots(List<BenchmarkCaseResult> cells) {
-        perSecond = cells.stream().collect(Collectors.toMap(BenchmarkCaseResult::cell, measured -> measured.median()
-                .perSecond()));
+        perSecond = cells.stream()
+                .collect(Collectors.toMap(
+                        BenchmarkCaseResult::cell, measured -> measured.median().perSecond()));
     }
 
     /**

@@ -48,11 +48,13 @@ final class ShardThroughputScenario implements ComparingScenario {
                     .toList();
             BenchmarkSubject oneGroup = new ComparedLoad(LoadOperationMix.SET, SETS.pipeline()).on(plain);
             BenchmarkSubject clusterPort = new BenchmarkSubject(
-                    sharded, seconds -> LoadGenerator.run(SETS.spec(leaders, seconds), sets, sharded.resourceMonitor())
+                    sharded,
+                    seconds -> LoadGenerator.run(SETS.spec(leaders, seconds), sets, sharded.resourceMonitor())
                             .slice());
-            BenchmarkSubject usualPort = new BenchmarkSubject(sharded, seconds -> LoadGenerator.run(
-                            SETS.spec(sharded.addresses(), seconds), sharded.resourceMonitor())
-                    .slice());
+            BenchmarkSubject usualPort = new BenchmarkSubject(
+                    sharded,
+                    seconds -> LoadGenerator.run(SETS.spec(sharded.addresses(), seconds), sharded.resourceMonitor())
+                            .slice());
             turns.warmUp(
                     List.of(oneGroup, clusterPort, oneGroup, usualPort),
                     context.plan().warmUp() / 2);

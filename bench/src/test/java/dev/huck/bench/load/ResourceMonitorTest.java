@@ -18,14 +18,11 @@ class ResourceMonitorTest {
                 "[1.0s][info][gc] GC(0) Pause Young (Allocation Failure) 8M->2M(16M) 99.000ms\n");
         ResourceMonitor watch = new ResourceMonitor(List.of(), List.of(log));
         watch.begin();
-        Files.writeString(
-                log,
-                """
+        Files.writeString(log, """
                 [2.0s][info][gc] GC(1) Pause Young (Allocation Failure) 8M->2M(16M) 1.500ms
                 [2.1s][info][gc] GC(2) Concurrent Mark Cycle 50.000ms
                 [2.5s][info][gc] GC(3) Pause Full (System.gc()) 3M->2M(16M) 4.000ms
-                """,
-                StandardOpenOption.APPEND);
+                """, StandardOpenOption.APPEND);
         assertEquals(List.of(new GcPauses(2, 5.5, 4)), watch.end(1).pauses());
     }
 

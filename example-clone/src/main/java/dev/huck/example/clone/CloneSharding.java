@@ -65,12 +65,16 @@ final class CloneSharding implements Sharding, MemorySharing {
 
     void declare(CommandTable.Builder table) {
         table.group("server");
-        table.write(SHARED_STATE, Arity.atLeast(2), this::applySharedState, spec -> spec.flags("internal", "admin")
-                .help(
-                        "Gives a shard the settings, scripts and functions of the cluster; not for clients.",
-                        "settings",
-                        "scripts",
-                        "[word ...]"));
+        table.write(
+                SHARED_STATE,
+                Arity.atLeast(2),
+                this::applySharedState,
+                spec -> spec.flags("internal", "admin")
+                        .help(
+                                "Gives a shard the settings, scripts and functions of the cluster; not for clients.",
+                                "settings",
+                                "scripts",
+                                "[word ...]"));
     }
 
     @Override

@@ -134,8 +134,10 @@ class AclPermissionsTest {
             try (RespTestClient nobody = connect(role.getValue())) {
                 awaitLogin(nobody, "nobody", "nothing");
                 Map<String, String> others = refusals(nobody);
-                others.entrySet().removeIf(each -> each.getValue()
-                        .equals("NOPERM User nobody has no permissions to run the '" + each.getKey() + "' command"));
+                others.entrySet()
+                        .removeIf(each -> each.getValue()
+                                .equals("NOPERM User nobody has no permissions to run the '" + each.getKey()
+                                        + "' command"));
                 assertEquals(Map.of(), others, role.getKey());
             }
         }

@@ -215,8 +215,9 @@ class ClientTrackingTest {
             writer.call("SET", "a", 1);
             assertEquals(List.of("message", "__redis__:invalidate", List.of("a")), target.receive());
         }
-        Await.until("the redirection is broken", () -> String.valueOf(client.call("CLIENT", "TRACKINGINFO"))
-                .contains("broken_redirect"));
+        Await.until(
+                "the redirection is broken",
+                () -> String.valueOf(client.call("CLIENT", "TRACKINGINFO")).contains("broken_redirect"));
         writer.call("SET", "b", 1);
         assertEquals(List.of(List.of("tracking-redir-broken", id)), messages());
     }

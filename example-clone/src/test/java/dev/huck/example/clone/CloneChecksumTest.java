@@ -173,10 +173,7 @@ class CloneChecksumTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     strings            | SET a 1                            | SET a 2
                     strings            | SET ab c                           | SET a bc
                     strings            | MSET a 1 b 2                       | MSET a 2 b 1
@@ -261,8 +258,7 @@ class CloneChecksumTest {
                 .run(Command.of("FUNCTION", "LOAD", LIBRARY));
         List<String> parts = new ArrayList<>();
         replica.checksum().forEach((name, value) -> parts.add(name + " " + Long.toHexString(value)));
-        assertEquals(
-                """
+        assertEquals("""
                 strings ed0b033f4511790e
                 lists 6ef85a69f2b0ddf
                 hashes 5b91e1889f6a7912
@@ -280,8 +276,7 @@ class CloneChecksumTest {
                 scan cursors 2ed9d41b85b1f9d0
                 replication stream 8ba2d0717983c30a
                 fence e220a8397b1dcdaf
-                shard check f419e7b3cd841b0f""",
-                String.join("\n", parts));
+                shard check f419e7b3cd841b0f""", String.join("\n", parts));
     }
 
     @ParameterizedTest

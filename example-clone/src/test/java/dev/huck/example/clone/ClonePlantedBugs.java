@@ -159,8 +159,8 @@ final class ClonePlantedBugs {
 
     /** Returns a proxy of an object in which one method is replaced. */
     private static <T> T with(Class<T> type, T real, String name, BiFunction<T, Object[], Object> instead) {
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
                     try {
                         return method.getName().equals(name)
                                 ? instead.apply(real, arguments)

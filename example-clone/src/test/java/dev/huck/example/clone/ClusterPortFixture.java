@@ -122,8 +122,9 @@ final class ClusterPortFixture implements AutoCloseable {
         assertEquals("OK", admin.call("REPLICATION", "FENCE", "new:1"));
         assertEquals("[READONLY, READONLY, READONLY]", pipeline(client, writes));
         assertTrue(String.valueOf(admin.call("REPLICATION", "STATUS")).contains("moved-to, new:1"));
-        Await.until("INFO shows the fence", () -> String.valueOf(admin.call("INFO", "follow"))
-                .contains("\nfenced:1"));
+        Await.until(
+                "INFO shows the fence",
+                () -> String.valueOf(admin.call("INFO", "follow")).contains("\nfenced:1"));
         assertEquals("OK", admin.call("REPLICATION", "UNFENCE"));
         assertEquals("[0, 0, 0]", pipeline(client, writes));
     }

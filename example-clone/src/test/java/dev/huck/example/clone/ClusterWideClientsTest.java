@@ -62,9 +62,10 @@ class ClusterWideClientsTest {
                 subscriber.send("SUBSCRIBE", "result" + i, "extra" + i);
                 // The node's own count shows the subscription before the cluster counts it.
                 String active = "pubsub_channels:" + (i + 1) + "\r";
-                await().pollInSameThread().pollInterval(Duration.ZERO).until(() -> String.valueOf(
-                                client.call("INFO", "stats"))
-                        .contains(active));
+                await().pollInSameThread()
+                        .pollInterval(Duration.ZERO)
+                        .until(() ->
+                                String.valueOf(client.call("INFO", "stats")).contains(active));
                 client.call("PUBLISH", "result" + i, "done");
                 assertEquals(List.of("unsubscribe", "result" + (i - 1), i - 1L), subscriber.receive());
                 assertEquals(List.of("subscribe", "result" + i, (long) i), subscriber.receive());

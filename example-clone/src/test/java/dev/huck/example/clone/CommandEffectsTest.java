@@ -85,10 +85,7 @@ class CommandEffectsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     ZADD a 0.1 m; ZADD b 0.2 m 1 n; ZADD c 0.3 m 1 n 1 o | ZUNIONSTORE d 3 c b a | ZUNIONSTORE d 3 c b a
                     ZADD a 1 m; ZADD b 2 m; ZADD c 3 m         | ZUNIONSTORE d 3 a b c       | ZUNIONSTORE d 3 a b c
                     ZADD a 0.1 m 1 n; ZADD b 2 m 1 n; ZADD c 3 m | ZINTERSTORE d 3 a b c WEIGHTS 4 5 6 \
@@ -190,10 +187,7 @@ class CommandEffectsTest {
 
     /** A node of the release with command version 5 builds the effect, and its offsets must stay the same as those of this node. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     5 | 2 | ZUNIONSTORE d 1 z
                     5 | 2 | XADD s ACKED MAXLEN ~ 100000 1000-0 f v
                     5 | 1 | EVAL return(redis.call('SET','d',string.rep('x',2e6),'EX',9)) 0

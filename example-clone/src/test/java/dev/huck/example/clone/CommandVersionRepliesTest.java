@@ -35,10 +35,7 @@ class CommandVersionRepliesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     SET k b IFEQ a                  | -ERR syntax error          | +OK
                     SET k b EX ifeq                 | -ERR value is not          | -ERR value is not
                     DELIFEQ k a; DELIFEQ k a        | -ERR unknown command       | :1 :0
@@ -76,10 +73,7 @@ class CommandVersionRepliesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     INCREX n                                     | -ERR unknown command
                     DIGEST k                                     | -ERR unknown command
                     BITOP DIFF d k k                             | -ERR syntax error

@@ -35,8 +35,9 @@ class DeadShardTest {
         nodes.cluster.kill(2);
         for (int node = 0; node < 2; node++) {
             RespTestClient client = nodes.connect(node, node);
-            Await.until("the outage", () -> String.valueOf(client.call("CLUSTER", "INFO"))
-                    .contains("cluster_state:fail"));
+            Await.until(
+                    "the outage",
+                    () -> String.valueOf(client.call("CLUSTER", "INFO")).contains("cluster_state:fail"));
         }
     }
 
@@ -54,8 +55,9 @@ class DeadShardTest {
     void noMasterCountsTheDeadReplica() throws Exception {
         for (int shard = 0; shard < 2; shard++) {
             RespTestClient master = nodes.connectToMaster(shard);
-            Await.until("one replica", () -> String.valueOf(master.call("INFO", "replication"))
-                    .contains("connected_slaves:1"));
+            Await.until(
+                    "one replica",
+                    () -> String.valueOf(master.call("INFO", "replication")).contains("connected_slaves:1"));
             assertContains(master.call("INFO", "replication"), nodes.port(2, shard) + ",state=offline");
             assertEquals(1, ((List<?>) ((List<?>) master.call("ROLE")).get(2)).size());
             Await.until(

@@ -34,8 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class EffectSizeIT {
     /** Creates the values in database 1, with ARGV[1] elements each. ARGV[2] is a string. */
-    private static final String FILL =
-            """
+    private static final String FILL = """
             redis.call('SELECT', 1)
             redis.call('FLUSHDB')
             redis.call('MSET', 'string', ARGV[2], 'string2', ARGV[2], 'string3', 'abc', 'number', 10)

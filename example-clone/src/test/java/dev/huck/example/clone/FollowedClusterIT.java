@@ -51,8 +51,7 @@ class FollowedClusterIT {
     private static final int ROUNDS_PER_KILL = 10;
 
     /** Lists each key with its type, expiry and content, and the size of each database. */
-    private static final String CONTENTS =
-            """
+    private static final String CONTENTS = """
             local function flat(reply)
               if type(reply) ~= 'table' then return tostring(reply) end
               local words = {}
@@ -136,8 +135,7 @@ class FollowedClusterIT {
             "PFMERGE @ sparse1 dense");
 
     /** Creates collections that are too large to be packed, with many ties. */
-    private static final String FILL =
-            """
+    private static final String FILL = """
             for i = 1, 600 do
               local member = 'm' .. i
               redis.call('SADD', 'members', member)
@@ -245,8 +243,9 @@ class FollowedClusterIT {
                         new ReferenceRedisServer(program, folder, "--propagation-error-behavior", "panic")) {
             int port = port(source, 0);
             RedisTestData.ask(server, "REPLICAOF", "127.0.0.1", port);
-            Await.until("the link", () -> RedisTestData.ask(server, "INFO", "replication")
-                    .contains("master_link_status:up"));
+            Await.until(
+                    "the link",
+                    () -> RedisTestData.ask(server, "INFO", "replication").contains("master_link_status:up"));
             runAmbiguousCommands(port, !lacking.equals(NOT_IN_REDIS_7_0));
             awaitEqual(port, server.port(), log);
             for (int round = 0; round < ROUNDS / 3; round++) {
@@ -285,8 +284,9 @@ class FollowedClusterIT {
         }
         for (DumpPayloadSamples.PayloadSample sample : DumpPayloadSamples.ALL) {
             byte[] payload = sample.payload();
-            byte[] ofRedis8 = DumpPayload.of(RdbFormat.REDIS_8_8, out -> IntStream.range(0, DumpPayload.length(payload))
-                    .forEach(at -> out.writeByte(payload[at])));
+            byte[] ofRedis8 = DumpPayload.of(
+                    RdbFormat.REDIS_8_8,
+                    out -> IntStream.range(0, DumpPayload.length(payload)).forEach(at -> out.writeByte(payload[at])));
             batch.add(Command.of("RESTORE", sample.name(), 0, payload));
             batch.add(Command.of("RESTORE", sample.name() + " of Redis 8", 100_000, ofRedis8));
         }
@@ -383,8 +383,9 @@ class FollowedClusterIT {
     private void serve(RespTestClient client, RespTestClient blocked, String blocking, String serving)
             throws Exception {
         blocked.send((Object[]) blocking.split(" "));
-        Await.until(blocking + " blocks", () -> String.valueOf(client.call("INFO", "clients"))
-                .contains("blocked_clients:1"));
+        Await.until(
+                blocking + " blocks",
+                () -> String.valueOf(client.call("INFO", "clients")).contains("blocked_clients:1"));
         run(client, serving);
         assertFalse(blocked.receiveResult().isError());
         succeeded.add(blocking.split(" ", 2)[0].toLowerCase(Locale.ROOT));

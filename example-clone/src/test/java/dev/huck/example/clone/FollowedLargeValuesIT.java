@@ -55,8 +55,7 @@ class FollowedLargeValuesIT {
     private static final String UNPREDICTABLE = "SPOP.*|XADD.*|.* CLAIM .*";
 
     /** Creates the keys of {@link SampleWrite}. Each collection has 2,000 members of a kilobyte, beside those that the writes name. */
-    private static final String FILL =
-            """
+    private static final String FILL = """
             local function call(name, key, ...) redis.call(name, KEYS[1] .. key, ...) end
             for _, key in ipairs({'string', 'string2', 'volatile'}) do call('SET', key, ARGV[1]) end
             call('PEXPIREAT', 'volatile', '4000000000000')

@@ -18,8 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Moves a stream in and out that fills a third of a node's heap, and more than the heap of {@code import}. */
 @Tag("long")
 class LargeStreamIT {
-    private static final String FILL =
-            """
+    private static final String FILL = """
             for i = 1, 50000 do redis.call('XADD', 's', i, 'f', string.rep(redis.sha1hex(i), 25)) end
             redis.call('XGROUP', 'CREATE', 's', 'g', 0)
             for i = 1, 20 do redis.call('XREADGROUP', 'GROUP', 'g', 'c' .. i % 3, 'COUNT', 1000, 'STREAMS', 's', '>') end

@@ -31,8 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 class NewerServersIT {
     /** Commands that leave data in a dump which Redis 7.0 does not have. */
-    private static final String BEFORE =
-            """
+    private static final String BEFORE = """
             XADD once IDMP producer first * f v
             XGROUP CREATE once g 0
             XADD released 1 f v
@@ -44,8 +43,7 @@ class NewerServersIT {
      * Commands sent during replication. Each server supports only some of them, and replicates some in a form that
      * Redis 7.0 lacks.
      */
-    private static final String AFTER =
-            """
+    private static final String AFTER = """
             SET k a
             SET k b IFEQ a
             SET k ifeq IFEQ b GET KEEPTTL

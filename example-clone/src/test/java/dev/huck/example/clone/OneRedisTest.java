@@ -53,8 +53,9 @@ class OneRedisTest {
     }
 
     private static void awaitBlocked(RespTestClient client) throws Exception {
-        Await.until("a client is blocked", () -> String.valueOf(client.call("INFO", "clients"))
-                .contains("blocked_clients:1"));
+        Await.until(
+                "a client is blocked",
+                () -> String.valueOf(client.call("INFO", "clients")).contains("blocked_clients:1"));
     }
 
     @ParameterizedTest
@@ -94,8 +95,10 @@ class OneRedisTest {
         worker.send("BLPOP", "jobs", 0);
         awaitBlocked(client);
         worker.send("ECHO", new byte[17 << 20]);
-        Await.until("the node has stopped reading", () -> String.valueOf(client.call("INFO", "everything"))
-                .matches("(?s).*commands_under_way_bytes:\\d{8}.*"));
+        Await.until(
+                "the node has stopped reading",
+                () -> String.valueOf(client.call("INFO", "everything"))
+                        .matches("(?s).*commands_under_way_bytes:\\d{8}.*"));
 
         client.call("RPUSH", "jobs", "job");
 

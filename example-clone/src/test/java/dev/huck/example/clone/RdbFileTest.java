@@ -87,11 +87,7 @@ class RdbFileTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
                     'REDIS0016'                                                     | format 16
                     'VALKEY082'                                                     | format 82
                     'VCS' 01 01 00 01 04224d18                                      | rdbcompression yes

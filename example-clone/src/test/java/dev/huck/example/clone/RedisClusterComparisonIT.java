@@ -175,21 +175,20 @@ class RedisClusterComparisonIT {
 
     private Command nextCommandForAllMasters() {
         String channel = "channel" + random.nextInt(SHARDS);
-        String[] words =
-                switch (random.nextInt(12)) {
-                    case 0 -> new String[] {random.nextInt(10) == 0 ? "FLUSHALL" : "DBSIZE"};
-                    case 1 -> new String[] {"KEYS", "*"};
-                    case 2 -> new String[] {"PUBSUB", "NUMSUB", channel};
-                    case 3 -> new String[] {"PUBSUB", "CHANNELS"};
-                    case 4 -> new String[] {"PUBSUB", "NUMPAT"};
-                    case 5 -> new String[] {"PUBSUB", "SHARDNUMSUB", "a", "b"};
-                    case 6 -> new String[] {"CLIENT", "LIST", "TYPE", "pubsub"};
-                    case 7 -> new String[] {"CLUSTER", "COUNTKEYSINSLOT", "" + slotOf(random.nextInt(SHARDS))};
-                    case 8 -> new String[] {"ACL", "SETUSER", "user" + random.nextInt(3), "on", ">secret", "+get"};
-                    case 9 -> new String[] {"HELLO"};
-                    case 10 -> new String[] {"ROLE"};
-                    default -> new String[] {"FUNCTION", "LIST", "LIBRARYNAME", "one"};
-                };
+        String[] words = switch (random.nextInt(12)) {
+            case 0 -> new String[] {random.nextInt(10) == 0 ? "FLUSHALL" : "DBSIZE"};
+            case 1 -> new String[] {"KEYS", "*"};
+            case 2 -> new String[] {"PUBSUB", "NUMSUB", channel};
+            case 3 -> new String[] {"PUBSUB", "CHANNELS"};
+            case 4 -> new String[] {"PUBSUB", "NUMPAT"};
+            case 5 -> new String[] {"PUBSUB", "SHARDNUMSUB", "a", "b"};
+            case 6 -> new String[] {"CLIENT", "LIST", "TYPE", "pubsub"};
+            case 7 -> new String[] {"CLUSTER", "COUNTKEYSINSLOT", "" + slotOf(random.nextInt(SHARDS))};
+            case 8 -> new String[] {"ACL", "SETUSER", "user" + random.nextInt(3), "on", ">secret", "+get"};
+            case 9 -> new String[] {"HELLO"};
+            case 10 -> new String[] {"ROLE"};
+            default -> new String[] {"FUNCTION", "LIST", "LIBRARYNAME", "one"};
+        };
         return Command.of(words[0], Stream.of(words).skip(1).toArray());
     }
 
@@ -307,10 +306,12 @@ class RedisClusterComparisonIT {
                 "function|load",
                 "config|set",
                 "wait")) {
-            compare("tips of " + name, application -> application.ask(0, Command.of("COMMAND", "INFO", name)).stream()
-                    .filter(word -> word.contains("_policy:"))
-                    .sorted()
-                    .toList());
+            compare(
+                    "tips of " + name,
+                    application -> application.ask(0, Command.of("COMMAND", "INFO", name)).stream()
+                            .filter(word -> word.contains("_policy:"))
+                            .sorted()
+                            .toList());
         }
     }
 
@@ -334,8 +335,9 @@ class RedisClusterComparisonIT {
     private static List<List<String>> comparable(List<List<String>> replies) {
         // If a transaction has both faults, Redis's error depends on their order.
         boolean isAborted = replies.get(0).equals(List.of("$OK"))
-                && replies.stream().limit(replies.size() - 1).anyMatch(reply -> reply.get(0)
-                        .startsWith("-"));
+                && replies.stream()
+                        .limit(replies.size() - 1)
+                        .anyMatch(reply -> reply.get(0).startsWith("-"));
         return replies.stream()
                 .map(reply -> isAborted && reply.get(0).startsWith("-CROSSSLOT")
                         ? List.of("-EXECABORT Transaction discarded because of previous errors.")

@@ -260,13 +260,12 @@ class RedisComparisonIT {
         SynchronousTestNode node = new SynchronousTestNode(new CloneMachine());
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(SEED);
         for (int i = 0; i < COMMANDS / 10; i++) {
-            double score =
-                    switch (i % 4) {
-                        case 0 -> Double.longBitsToDouble(random.nextLong(0x7ffL << 52));
-                        case 1 -> Math.scalb(-1.0, random.nextInt(-1074, 1024));
-                        case 2 -> Double.parseDouble(random.nextInt(1000) + "e" + random.nextInt(-30, 30));
-                        default -> random.nextDouble() * Math.pow(10, random.nextInt(-10, 25));
-                    };
+            double score = switch (i % 4) {
+                case 0 -> Double.longBitsToDouble(random.nextLong(0x7ffL << 52));
+                case 1 -> Math.scalb(-1.0, random.nextInt(-1074, 1024));
+                case 2 -> Double.parseDouble(random.nextInt(1000) + "e" + random.nextInt(-30, 30));
+                default -> random.nextDouble() * Math.pow(10, random.nextInt(-10, 25));
+            };
             Command add = Command.of("ZINCRBY", "scores", Double.toString(score), i);
             assertEquals(redis.ask(add).resp2Tokens(), node.ask(add).resp2Tokens());
         }

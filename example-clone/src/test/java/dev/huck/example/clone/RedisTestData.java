@@ -12,8 +12,7 @@ import java.util.List;
 final class RedisTestData {
     static final String LIBRARY = "#!lua name=lib\nredis.register_function('answer', function() return 42 end)";
 
-    private static final String SMALL =
-            """
+    private static final String SMALL = """
             for i = tonumber(ARGV[1]), tonumber(ARGV[2]) do
               local key, kind = 'key:' .. i, i % 7
               redis.call('SELECT', i % 11 == 0 and 15 or 0)
@@ -28,8 +27,7 @@ final class RedisTestData {
             end
             """;
 
-    private static final String LARGE =
-            """
+    private static final String LARGE = """
             local noise = {}
             for i = 1, 3000 do
               noise[i] = redis.sha1hex(i)
@@ -61,8 +59,7 @@ final class RedisTestData {
             """;
 
     /** A script that digests the data which {@code DEBUG DIGEST} omits: expiry times and the metadata of streams. */
-    private static final String EXTRA_DIGEST_SCRIPT =
-            """
+    private static final String EXTRA_DIGEST_SCRIPT = """
             local own = {['radix-tree-keys'] = 1, ['radix-tree-nodes'] = 1, ['seen-time'] = 1, ['entries'] = 1,
               ['active-time'] = 1, ['pids-tracked'] = 1, ['iids-tracked'] = 1, ['iids-added'] = 1, ['iids-duplicates'] = 1}
             local function flat(reply)

@@ -53,8 +53,9 @@ final class ReferenceRedisCluster implements AutoCloseable {
         for (int shard = 0; shard < SHARDS; shard++) {
             int replica = shard + SHARDS;
             String master = ask(shard, "CLUSTER", "MYID");
-            Await.until("a replica", () -> ask(replica, "CLUSTER", "REPLICATE", master)
-                    .equals("OK"));
+            Await.until(
+                    "a replica",
+                    () -> ask(replica, "CLUSTER", "REPLICATE", master).equals("OK"));
         }
         for (int shard = 0; shard < SHARDS; shard++) {
             awaitMaster(shard, shard);
@@ -77,8 +78,9 @@ final class ReferenceRedisCluster implements AutoCloseable {
                     () -> ask(asked, "CLUSTER", "NODES").matches(line)
                             && ask(asked, "CLUSTER", "INFO").contains("cluster_state:ok"));
         }
-        Await.until("the replica's link", () -> ask(other(master), "INFO", "replication")
-                .contains("master_link_status:up"));
+        Await.until(
+                "the replica's link",
+                () -> ask(other(master), "INFO", "replication").contains("master_link_status:up"));
     }
 
     private static int other(int node) {

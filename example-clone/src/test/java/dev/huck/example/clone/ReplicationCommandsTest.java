@@ -117,10 +117,7 @@ class ReplicationCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             SELECT 1                            | database 1: is used, as by SELECT
             MULTI,SELECT 1,GET a,SELECT 0,EXEC  | SELECT: ERR SELECT is not allowed
             MULTI,SCRIPT LOAD return(1),EXEC    | SCRIPT LOAD in a transaction

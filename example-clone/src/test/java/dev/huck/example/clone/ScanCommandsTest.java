@@ -91,8 +91,7 @@ class ScanCommandsTest {
     @Test
     void scriptCanResumeAScanFromItsOwnCursor() {
         Object next = filled(100).toArray()[60];
-        String script =
-                """
+        String script = """
                 local cursor = redis.call('SCAN', 0, 'COUNT', 60)[1]
                 redis.call('DEL', KEYS[1])
                 return #redis.call('SCAN', cursor, 'COUNT', 100)[2]

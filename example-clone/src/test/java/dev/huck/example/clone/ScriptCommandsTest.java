@@ -26,8 +26,7 @@ class ScriptCommandsTest {
      * A script that acquires a reentrant lock. It replies nil on success, or else the remaining TTL of the other
      * holder's lock.
      */
-    private static final String LOCK =
-            """
+    private static final String LOCK = """
             local key, me = KEYS[1], ARGV[2]
             local holder = redis.call('GET', key .. ':holder')
             if not holder or holder == me then
@@ -40,8 +39,7 @@ class ScriptCommandsTest {
             """;
 
     /** A script that releases the lock and notifies waiting clients. */
-    private static final String UNLOCK =
-            """
+    private static final String UNLOCK = """
             local key = KEYS[1]
             if redis.call('GET', key .. ':holder') ~= ARGV[1] then
               return nil
@@ -55,8 +53,7 @@ class ScriptCommandsTest {
             """;
 
     /** A script that unpacks a MessagePack job, gives the job an ID and adds it to a queue. */
-    private static final String ADD_JOB =
-            """
+    private static final String ADD_JOB = """
             local options, id = cmsgpack.unpack(ARGV[1]), redis.call('INCR', KEYS[2])
             local job = {id = id, name = options.name, data = cjson.decode(ARGV[2])}
             redis.call('SET', KEYS[1] .. ':' .. id, cjson.encode(job.data))

@@ -32,8 +32,7 @@ class ServerCommandsRedisComparisonIT {
     private static final String HEADING = "## Commands that are missing";
 
     /** The commands to compare, one per line. Both servers start in their initial state. */
-    private static final String COMMANDS =
-            """
+    private static final String COMMANDS = """
             READONLY x
             WAIT 0 -1
             WAIT 0 x

@@ -75,8 +75,9 @@ class ShardPortsTest {
         int next = (old + 1) % 3;
         nodes.transfer(1, next);
         assertTrue(epoch(stale) > epoch);
-        Await.until("MOVED", () -> String.valueOf(stale.call("GET", "c"))
-                .contains("MOVED 7365 127.0.0.1:" + nodes.port(next, 1)));
+        Await.until(
+                "MOVED",
+                () -> String.valueOf(stale.call("GET", "c")).contains("MOVED 7365 127.0.0.1:" + nodes.port(next, 1)));
         assertContains(stale.call("HELLO"), "mode, cluster, role, replica");
         assertContains(stale.call("INFO", "replication"), "master_port:" + nodes.port(next, 1));
         assertContains(

@@ -101,8 +101,9 @@ class ShardedNodeTest {
         Files.copy(set.resolve("shard-0.backup"), set.resolve("shard-1.backup"), StandardCopyOption.REPLACE_EXISTING);
         Options swapped = options("new").restore(set).build();
         assertContains(
-                assertThrows(HuckException.StartFailed.class, () -> Node.open(swapped, CloneMachine::new)
-                        .close()),
+                assertThrows(
+                        HuckException.StartFailed.class,
+                        () -> Node.open(swapped, CloneMachine::new).close()),
                 "other keys than those of shard-1");
     }
 

@@ -52,12 +52,14 @@ class StartWindowTest {
         cluster.send("SET", "card", "4111").orThrow();
         for (int node = 0; node < nodes; node++) {
             Node each = cluster.node(node);
-            Await.until("the card", () -> "4111"
-                    .equals(each.client()
-                            .send("GET", "card")
-                            .toCompletableFuture()
-                            .join()
-                            .asString()));
+            Await.until(
+                    "the card",
+                    () -> "4111"
+                            .equals(each.client()
+                                    .send("GET", "card")
+                                    .toCompletableFuture()
+                                    .join()
+                                    .asString()));
             each.snapshot().toCompletableFuture().join();
         }
         return cluster;

@@ -173,8 +173,10 @@ class StreamsOfRedis8Test {
 
         ask("IMPORT BEGIN run ANYWAY");
         step(Command.of("RESTORE", "copy", 0, pieces.get(0))).orThrow();
-        pieces.stream().skip(1).forEach(piece -> step(Command.of(StreamPieceCommand.NAME, "copy", piece))
-                .orThrow());
+        pieces.stream()
+                .skip(1)
+                .forEach(piece ->
+                        step(Command.of(StreamPieceCommand.NAME, "copy", piece)).orThrow());
         assertArrayEquals(whole, dump("copy"));
         assertTrue(step(Command.of(StreamPieceCommand.NAME, "copy", pieces.get(1)))
                 .toString()

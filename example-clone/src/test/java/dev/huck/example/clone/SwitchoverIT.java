@@ -58,8 +58,9 @@ class SwitchoverIT {
         Await.until("the shards", () -> shards == 0 || ask(port, "INFO cluster").contains("shards:"));
         for (int shard = -1; shard < shards; shard++) {
             String use = "RAFT GROUP USE " + (shard < 0 ? "default" : "shard-" + shard);
-            Await.until("the newest command version", () -> ask(port, use, "IMPORT STATUS")
-                    .contains("command-version, 7"));
+            Await.until(
+                    "the newest command version",
+                    () -> ask(port, use, "IMPORT STATUS").contains("command-version, 7"));
         }
         return cluster;
     }
@@ -148,8 +149,9 @@ class SwitchoverIT {
 
     private static void assertServesNobody(int port) throws Exception {
         // A node that has just started answers with other errors, and learns of the fence as it applies its log.
-        Await.until("the fence", () -> ask(port, "GET a", "GET b", "PUBLISH news 1")
-                .equals("[READONLY, READONLY, READONLY]"));
+        Await.until(
+                "the fence",
+                () -> ask(port, "GET a", "GET b", "PUBLISH news 1").equals("[READONLY, READONLY, READONLY]"));
         for (String line : List.of("MGET a b", "DBSIZE", "SCAN 0", "EVAL_RO return(1) 1 a", "SUBSCRIBE news")) {
             assertEquals("[READONLY]", ask(port, line), line);
         }

@@ -78,10 +78,13 @@ class UndoneWritesTest {
             Result reply = exec(transaction);
 
             undone += reply.toString().contains("Nothing was executed") ? 1 : 0;
-            assertEquals(before, state(), () -> transaction.stream()
-                    .map(RandomCommandGenerator::spelled)
-                    .toList()
-                    .toString());
+            assertEquals(
+                    before,
+                    state(),
+                    () -> transaction.stream()
+                            .map(RandomCommandGenerator::spelled)
+                            .toList()
+                            .toString());
         }
         assertTrue(undone > 50, "only " + undone + " transactions have run");
     }
@@ -99,15 +102,11 @@ class UndoneWritesTest {
 
     @Test
     void changesOfLargeCollectionsAndOfWholeDatabasesAreUndone() throws IOException {
-        node.send(
-                        "EVAL",
-                        """
+        node.send("EVAL", """
                 for i = 1, 5000 do
                   redis.call('SET', 'key' .. i, i, 'EX', 1000 + i); redis.call('SADD', 'set', 'member' .. i)
                   redis.call('XADD', 'stream', i .. '-1', 'field', i); redis.call('RPUSH', 'list', i)
-                end""",
-                        0)
-                .orThrow();
+                end""", 0).orThrow();
         node.send("REPLICATION-PING").orThrow();
         String before = state();
 

@@ -51,8 +51,9 @@ class UnsentPopReplyCrashIT {
             }
             cluster.awaitLeader(cluster.alive());
             redeliverAfter(other, 1000); // This shortens the wait for the claim too.
-            Await.until("the pop is settled", () -> String.valueOf(other.ask("INFO"))
-                    .contains("unconfirmed_pops:0"));
+            Await.until(
+                    "the pop is settled",
+                    () -> String.valueOf(other.ask("INFO")).contains("unconfirmed_pops:0"));
             assertEquals(0L, other.askWithRetry("LLEN", "jobs"));
         }
     }

@@ -60,10 +60,12 @@ class WrongClockTest {
                 clocks.get(wrong).error = error;
                 String named = cluster.node(wrong).status().id();
                 String direction = error.isNegative() ? "behind" : "ahead";
-                Await.until("the wrong clock is named", () -> problems(cluster.node((wrong + 1) % 3)).stream()
-                        .anyMatch(problem -> problem.kind() == NodeProblem.Kind.CLOCK
-                                && problem.node().equals(named)
-                                && problem.description().contains("1000 days " + direction)));
+                Await.until(
+                        "the wrong clock is named",
+                        () -> problems(cluster.node((wrong + 1) % 3)).stream()
+                                .anyMatch(problem -> problem.kind() == NodeProblem.Kind.CLOCK
+                                        && problem.node().equals(named)
+                                        && problem.description().contains("1000 days " + direction)));
                 assertTimeIsRight(cluster);
                 assertTtl(cluster, "old", 600);
             }

@@ -34,10 +34,12 @@ class RaffleTest {
 
     @Test
     void stormDetectsUseOfLocalClock() {
-        StormFailure failure = assertThrows(StormFailure.class, () -> Storm.of(WrongRaffle::new)
-                .commands(RaffleTest::command)
-                .seeds(50)
-                .run());
+        StormFailure failure = assertThrows(
+                StormFailure.class,
+                () -> Storm.of(WrongRaffle::new)
+                        .commands(RaffleTest::command)
+                        .seeds(50)
+                        .run());
         assertTrue(String.valueOf(failure.getMessage()).contains("replicas agree"), failure.getMessage());
     }
 }

@@ -92,13 +92,14 @@ final class LeaderConnector {
     }
 
     private CompletionStage<NodeConnection> connectToAny(BiConsumer<NodeConnection, String> moved) {
-        return openInGroup(nextAddress()).thenCompose(first -> withTimeout(first, findOtherLeader(first))
-                .thenCompose(named -> named.isEmpty()
-                        ? CompletableFuture.completedFuture(first)
-                        : openInGroup(named.get())
-                                .handle((second, problem) ->
-                                        problem == null ? replaceConnection(first, second) : first))
-                .thenCompose(connection -> initializeConnection(connection, moved)));
+        return openInGroup(nextAddress())
+                .thenCompose(first -> withTimeout(first, findOtherLeader(first))
+                        .thenCompose(named -> named.isEmpty()
+                                ? CompletableFuture.completedFuture(first)
+                                : openInGroup(named.get())
+                                        .handle((second, problem) ->
+                                                problem == null ? replaceConnection(first, second) : first))
+                        .thenCompose(connection -> initializeConnection(connection, moved)));
     }
 
     /** Skips a node that has just been unreachable, because each attempt on a hanging node takes a whole timeout. */
@@ -172,8 +173,9 @@ final class LeaderConnector {
      * the address that was last unreachable.
      */
     CompletionStage<Optional<String>> findOtherLeader(NodeConnection node) {
-        return node.send("RAFTLEADER").thenApply(reply -> Optional.of(text(reply))
-                .filter(to -> !to.isEmpty() && !to.equals(node.address()) && !to.equals(unreachable)));
+        return node.send("RAFTLEADER")
+                .thenApply(reply -> Optional.of(text(reply))
+                        .filter(to -> !to.isEmpty() && !to.equals(node.address()) && !to.equals(unreachable)));
     }
 
     /**

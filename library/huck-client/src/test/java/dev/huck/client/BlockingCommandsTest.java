@@ -44,9 +44,11 @@ class BlockingCommandsTest {
         private final ArrayDeque<Long> jobs = new ArrayDeque<>();
 
         static Machine machine() {
-            return Machines.json(new JobQueue(), commands -> commands.write("put job", JobQueue::put)
-                    .blocking("take", JobQueue::take)
-                    .read("size", (queue, context, command) -> queue.jobs.size()));
+            return Machines.json(
+                    new JobQueue(),
+                    commands -> commands.write("put job", JobQueue::put)
+                            .blocking("take", JobQueue::take)
+                            .read("size", (queue, context, command) -> queue.jobs.size()));
         }
 
         long put(WriteContext context, Command command) {

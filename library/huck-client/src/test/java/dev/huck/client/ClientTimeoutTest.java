@@ -127,8 +127,10 @@ class ClientTimeoutTest {
             addClientCalls("remote", hasty);
             addClientCalls("hung", hastyAtHung);
             hastyAtHung.call(Duration.ofSeconds(Long.MAX_VALUE), Command.of("count"));
-            calls.put("coordination", () -> new CoordinationClient(hastyAtHung)
-                    .openSession("label", Duration.ofSeconds(10), state -> {}));
+            calls.put(
+                    "coordination",
+                    () -> new CoordinationClient(hastyAtHung)
+                            .openSession("label", Duration.ofSeconds(10), state -> {}));
             hung.dropAllTraffic();
             cluster.kill(1 - leader);
             assertAllCallsEndInTime();

@@ -11,7 +11,8 @@ final class NumberListMachine {
 
     static Machine machine() {
         return Machines.json(
-                new NumberListMachine(), commands -> commands.write("add number", (sums, context, command) -> {
+                new NumberListMachine(),
+                commands -> commands.write("add number", (sums, context, command) -> {
                             sums.numbers.add(command.integer(0));
                             return sums.numbers.size();
                         })

@@ -195,8 +195,11 @@ class ProxyCallsTest {
                                         (counter, context, command, reply) -> reply.integer(counter.pay("", "")))))
                 .start()) {
             Payments payments = cluster.as(Payments.class);
-            assertMentions("upgrade all nodes", assertThrows(CommandException.class, () -> Calls.withKey(payments, "k")
-                    .pay("a", "b")));
+            assertMentions(
+                    "upgrade all nodes",
+                    assertThrows(
+                            CommandException.class,
+                            () -> Calls.withKey(payments, "k").pay("a", "b")));
             assertEquals(1, payments.pay("a", "b"));
         }
     }

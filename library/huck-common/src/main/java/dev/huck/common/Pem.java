@@ -93,12 +93,11 @@ public record Pem(Path file, byte[] content) {
     }
 
     static boolean matchesPublicKey(PrivateKey key, PublicKey certified) throws GeneralSecurityException {
-        String algorithm =
-                switch (key.getAlgorithm()) {
-                    case "EC" -> "SHA256withECDSA";
-                    case "RSA" -> "SHA256withRSA";
-                    default -> key.getAlgorithm();
-                };
+        String algorithm = switch (key.getAlgorithm()) {
+            case "EC" -> "SHA256withECDSA";
+            case "RSA" -> "SHA256withRSA";
+            default -> key.getAlgorithm();
+        };
         byte[] text = {1, 2, 3, 4};
         Signature signature = Signature.getInstance(algorithm);
         try {

@@ -178,15 +178,14 @@ record SettingValue(String name, String value, SettingSource source, boolean sec
     long asSize(long max) {
         Matcher amount = AMOUNT.matcher(value.toLowerCase(Locale.ROOT));
         if (amount.matches()) {
-            int shift =
-                    switch (amount.group(2)) {
-                        case "", "b" -> 0;
-                        case "k", "kb" -> 10;
-                        case "m", "mb" -> 20;
-                        case "g", "gb" -> 30;
-                        case "t", "tb" -> 40;
-                        default -> -1;
-                    };
+            int shift = switch (amount.group(2)) {
+                case "", "b" -> 0;
+                case "k", "kb" -> 10;
+                case "m", "mb" -> 20;
+                case "g", "gb" -> 30;
+                case "t", "tb" -> 40;
+                default -> -1;
+            };
             long number = Long.parseLong(amount.group(1));
             if (shift >= 0 && number <= max >> shift) {
                 return number << shift;

@@ -63,8 +63,11 @@ final class StandardStreams {
     private static NonBlockingOutputStream start(String name, PrintStream target, int capacity) {
         Charset charset = charset(name);
         return NonBlockingOutputStream.start(
-                "huck-" + name, target, capacity, DroppedLogLines.COUNT, count -> RedisLogLayout.warning(
-                                "dropped " + count + " lines here, because " + name + " was not read")
+                "huck-" + name,
+                target,
+                capacity,
+                DroppedLogLines.COUNT,
+                count -> RedisLogLayout.warning("dropped " + count + " lines here, because " + name + " was not read")
                         .getBytes(charset));
     }
 

@@ -261,10 +261,7 @@ class DockerAndKubernetesFilesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             nodes=2                                 | nodes
             replicas=5                              | replicas
             resources.memory=null                   | memory

@@ -145,10 +145,12 @@ class MisleadingSettingsTest {
         assertThrows(HuckException.StartFailed.class, () -> Node.open(odd, "127.0.0.1:0", EmptyMachine::new));
         assertFalse(Files.exists(odd));
         try (Node node = Node.open(folder.resolve("node"), "127.0.0.1:0", EmptyMachine::new)) {
-            assertRefused("mount the storage", () -> node.groups()
-                    .restore("shop", GroupRestore.from(Path.of("s3://bucket")))
-                    .toCompletableFuture()
-                    .join());
+            assertRefused(
+                    "mount the storage",
+                    () -> node.groups()
+                            .restore("shop", GroupRestore.from(Path.of("s3://bucket")))
+                            .toCompletableFuture()
+                            .join());
         }
     }
 

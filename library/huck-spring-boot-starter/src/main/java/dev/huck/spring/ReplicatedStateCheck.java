@@ -74,9 +74,7 @@ final class ReplicatedStateCheck {
     }
 
     private static InvalidSetupException refusal(Class<?> type, String reason) {
-        return new InvalidSetupException(
-                type.getName() + " can't be replicated state: " + reason + ".\n\n"
-                        + """
+        return new InvalidSetupException(type.getName() + " can't be replicated state: " + reason + ".\n\n" + """
                 The fields of a @HuckService are saved in snapshots and sent to other nodes. Each write runs on every \
                 node, and again when a node replays its log, and must always have the same effect. Other beans and \
                 properties are not in the log: they may differ between nodes and restarts, and each node would repeat \

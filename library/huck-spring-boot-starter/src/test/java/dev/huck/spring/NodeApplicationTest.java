@@ -189,7 +189,9 @@ class NodeApplicationTest {
 
     @ImportHuckProxy(Counter.class)
     @ImportHuckProxy(value = Counter.class, group = "${tenant:other}")
-    record TwoProxies(@Qualifier("default") Counter first, @Qualifier("other") Counter second) {}
+    record TwoProxies(
+            @Qualifier("default") Counter first,
+            @Qualifier("other") Counter second) {}
 
     @Test
     @Tag("ci")

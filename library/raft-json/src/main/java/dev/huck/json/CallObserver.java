@@ -29,5 +29,9 @@ public interface CallObserver {
      * @param failure the exception that the caller gets; null if the call has returned
      */
     record Report(
-            Duration queueTime, Duration replyTime, int retries, String retryReason, @Nullable Throwable failure) {}
+            Duration queueTime,
+            Duration replyTime,
+            int retries,
+            String retryReason,
+            @Nullable Throwable failure) {}
 }

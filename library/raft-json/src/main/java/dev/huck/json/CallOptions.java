@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
  * @param reads the options of reads; null for the client's defaults
  * @param key the idempotency key of writes
  */
-record CallOptions(@Nullable ReadOptions reads, @Nullable String key, @Nullable CallObserver observer) {
+record CallOptions(
+        @Nullable ReadOptions reads,
+        @Nullable String key,
+        @Nullable CallObserver observer) {
     static final CallOptions NONE = new CallOptions(null, null, null);
 }

@@ -35,10 +35,11 @@ final class InterfaceComparison {
     /** Returns a sentence for each contradiction. */
     static List<String> conflicts(InterfaceDescription proxy, InterfaceDescription cluster) {
         InterfaceComparison comparison = new InterfaceComparison(proxy, cluster);
-        methods(proxy).forEach(own -> methods(cluster)
-                .filter(served -> served.command().equals(own.command())
-                        || served.javaName().equalsIgnoreCase(own.command()))
-                .forEach(served -> comparison.compareMethod(own, served)));
+        methods(proxy)
+                .forEach(own -> methods(cluster)
+                        .filter(served -> served.command().equals(own.command())
+                                || served.javaName().equalsIgnoreCase(own.command()))
+                        .forEach(served -> comparison.compareMethod(own, served)));
         return List.copyOf(comparison.conflicts);
     }
 

@@ -86,7 +86,10 @@ final class LargeCollections {
      */
     Object shorten(Object collection, @Nullable JavaType type, Supplier<String> pointer) {
         Content content = byCollection.get(collection);
-        if (content == null && type != null && ObjectTraits.isFromJdk(collection.getClass()) && sizeOf(collection) >= MIN_SIZE) {
+        if (content == null
+                && type != null
+                && ObjectTraits.isFromJdk(collection.getClass())
+                && sizeOf(collection) >= MIN_SIZE) {
             content = new Content(pointer.get(), type, collection);
             byCollection.put(collection, content);
             inOrder.add(content);

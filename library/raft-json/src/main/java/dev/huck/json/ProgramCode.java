@@ -255,9 +255,11 @@ final class ProgramCode {
             if (call.name.equals("<init>")) {
                 addInstance(call.owner);
                 // A library calls the methods of an anonymous class, such as a comparator's.
-                find(call.owner).filter(type -> type.outerClass != null).ifPresent(type -> type.methods.stream()
-                        .filter(method -> !method.name.equals("<clinit>"))
-                        .forEach(method -> add(new Body(type, method))));
+                find(call.owner)
+                        .filter(type -> type.outerClass != null)
+                        .ifPresent(type -> type.methods.stream()
+                                .filter(method -> !method.name.equals("<clinit>"))
+                                .forEach(method -> add(new Body(type, method))));
             } else if (call.isVirtual && virtualCalls.add(call)) {
                 addPermittedSubclasses(call.owner);
                 List.copyOf(instances).forEach(instance -> dispatch(call, instance));

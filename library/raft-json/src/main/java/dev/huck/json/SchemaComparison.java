@@ -299,13 +299,12 @@ final class SchemaComparison {
     }
 
     private void compareParts(ServiceSchema.Type old, ServiceSchema.Type type, boolean isResult) {
-        String noun =
-                switch (type.kind()) {
-                    case ENUM -> "constant";
-                    case SEALED -> "subclass";
-                    case EXCEPTION -> "field";
-                    default -> "component";
-                };
+        String noun = switch (type.kind()) {
+            case ENUM -> "constant";
+            case SEALED -> "subclass";
+            case EXCEPTION -> "field";
+            default -> "component";
+        };
         for (Part was : old.parts()) {
             String what = noun + " " + type.name() + "." + was.name();
             Part part = find(type.parts(), Part::name, was.name());

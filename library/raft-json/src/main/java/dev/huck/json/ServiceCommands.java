@@ -54,28 +54,44 @@ final class ServiceCommands {
                 }
             }
         }
-        builder.write(CallEnvelope.ONCE, Arity.atLeast(2), writer, spec -> spec.flags("carries_command")
-                .flags(flagsOfKeyedCall)
-                .help(
-                        "Runs a write once for an idempotency key, and repeats its reply.",
-                        "idempotency-key",
-                        "command",
-                        "[argument ...]"));
+        builder.write(
+                CallEnvelope.ONCE,
+                Arity.atLeast(2),
+                writer,
+                spec -> spec.flags("carries_command")
+                        .flags(flagsOfKeyedCall)
+                        .help(
+                                "Runs a write once for an idempotency key, and repeats its reply.",
+                                "idempotency-key",
+                                "command",
+                                "[argument ...]"));
         if (executor.tables() != null) {
-            builder.write(FULL, Arity.arity(1), this::setFull, spec -> spec.flags("internal")
-                    .help("Says whether the cluster's heap is full; not for clients.", "full"));
+            builder.write(
+                    FULL,
+                    Arity.arity(1),
+                    this::setFull,
+                    spec -> spec.flags("internal")
+                            .help("Says whether the cluster's heap is full; not for clients.", "full"));
         }
         if (service.methods().stream().anyMatch(ServiceMethod::waits)) {
-            builder.blocking(WaitingCommands.CALL, Arity.atLeast(2), writer, spec -> spec.flags("carries_command")
-                    .help(
-                            "Runs a write that may wait, once for an idempotency key.",
-                            "milliseconds:key",
-                            "command",
-                            "[argument ...]"));
+            builder.blocking(
+                    WaitingCommands.CALL,
+                    Arity.atLeast(2),
+                    writer,
+                    spec -> spec.flags("carries_command")
+                            .help(
+                                    "Runs a write that may wait, once for an idempotency key.",
+                                    "milliseconds:key",
+                                    "command",
+                                    "[argument ...]"));
         }
         if (service.callerSince() != 0) {
-            builder.write(CallEnvelope.AS, Arity.atLeast(2), writer, spec -> spec.flags("internal", "carries_command")
-                    .help("Carries the user of a call; not for clients.", "user", "command", "[argument ...]"));
+            builder.write(
+                    CallEnvelope.AS,
+                    Arity.atLeast(2),
+                    writer,
+                    spec -> spec.flags("internal", "carries_command")
+                            .help("Carries the user of a call; not for clients.", "user", "command", "[argument ...]"));
         }
         InterfaceDescription.declare(builder, service);
         return builder.build();

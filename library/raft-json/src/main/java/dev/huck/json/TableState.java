@@ -32,7 +32,8 @@ final class TableState {
     }
 
     /** A field of an immutable type. */
-    record Value(StateField field, BinaryCodec codec, @Nullable Object initial) {}
+    record Value(
+            StateField field, BinaryCodec codec, @Nullable Object initial) {}
 
     private final Object service;
     private final TableFields fields;

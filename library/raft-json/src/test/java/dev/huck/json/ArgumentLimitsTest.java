@@ -112,9 +112,9 @@ class ArgumentLimitsTest {
     }
 
     private static void assertRefused(String reason, String field, String json) {
-        String message = String.valueOf(
-                assertThrows(IllegalArgumentException.class, () -> EVERYTHING.checkArgument(call(field, json), 0), json)
-                        .getMessage());
+        String message = String.valueOf(assertThrows(
+                        IllegalArgumentException.class, () -> EVERYTHING.checkArgument(call(field, json), 0), json)
+                .getMessage());
         assertTrue(message.contains(reason), message);
     }
 

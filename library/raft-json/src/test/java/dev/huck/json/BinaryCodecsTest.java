@@ -130,7 +130,8 @@ class BinaryCodecsTest {
         assertOrder(Integer.class, random -> (int) anyLong(random));
         assertOrder(Character.class, random -> (char) anyLong(random));
         assertOrder(
-                Double.class, random -> List.of(0.0, -0.0, Double.NaN, random.nextGaussian(), (double) anyLong(random))
+                Double.class,
+                random -> List.of(0.0, -0.0, Double.NaN, random.nextGaussian(), (double) anyLong(random))
                         .get(random.nextInt(5)));
         assertOrder(Float.class, random -> (float) random.nextGaussian());
         assertOrder(
@@ -149,8 +150,9 @@ class BinaryCodecsTest {
         assertOrder(ZoneOffset.class, BinaryCodecsTest::anyOffset);
         assertOrder(OffsetTime.class, random -> anyTime(random).toLocalTime().atOffset(anyOffset(random)));
         assertOrder(OffsetDateTime.class, random -> anyTime(random).atOffset(anyOffset(random)));
-        assertOrder(ZonedDateTime.class, random -> anyTime(random)
-                .atZone(random.nextBoolean() ? anyOffset(random) : ZoneId.of("Europe/Paris")));
+        assertOrder(
+                ZonedDateTime.class,
+                random -> anyTime(random).atZone(random.nextBoolean() ? anyOffset(random) : ZoneId.of("Europe/Paris")));
         assertOrder(
                 Pair.class,
                 random -> new Pair(anyText(random), random.nextBoolean() ? null : random.nextInt(3)),
@@ -189,7 +191,10 @@ class BinaryCodecsTest {
 
     record Old(String name, int size) {}
 
-    record New(@Since(2) String color, long size, @Formerly("name") String title) {}
+    record New(
+            @Since(2) String color,
+            long size,
+            @Formerly("name") String title) {}
 
     @Test
     void laterProgramWritesTheEarlierBytesUntilItsVersionIsInUse() {

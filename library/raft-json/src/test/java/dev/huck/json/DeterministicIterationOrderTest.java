@@ -106,7 +106,8 @@ class DeterministicIterationOrderTest {
     @Tag("ci")
     void machineWithSetsPassesTheStormSimulation() {
         Storm.of(() -> Machines.json(
-                        new GuestListState(), commands -> commands.write("enter name", (guests, context, command) -> {
+                        new GuestListState(),
+                        commands -> commands.write("enter name", (guests, context, command) -> {
                                     guests.enter(command.string(0));
                                     return guests.all();
                                 })

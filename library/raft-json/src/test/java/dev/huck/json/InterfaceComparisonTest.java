@@ -81,7 +81,11 @@ class InterfaceComparisonTest {
     }
 
     interface Newer {
-        record Note(@Formerly("number") long id, long left, List<Note> parts, @Since(2) long fee) {}
+        record Note(
+                @Formerly("number") long id,
+                long left,
+                List<Note> parts,
+                @Since(2) long fee) {}
 
         @Write
         @Formerly("pay")

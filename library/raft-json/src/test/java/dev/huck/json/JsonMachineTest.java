@@ -47,7 +47,8 @@ class JsonMachineTest {
 
     private static Machine words() {
         return Machines.json(
-                new WordCountState(), commands -> commands.write("say word ...", (words, context, command) -> {
+                new WordCountState(),
+                commands -> commands.write("say word ...", (words, context, command) -> {
                             words.calls++;
                             List<String> said = new ArrayList<>();
                             for (int i = 0; i < command.count(); i++) {
@@ -96,7 +97,8 @@ class JsonMachineTest {
     private static Machine eggs() {
         byte[] topic = {1};
         return Machines.json(
-                new EggTimerState(), commands -> commands.prepared("soft", (caller, command) -> Command.of("boil", 50))
+                new EggTimerState(),
+                commands -> commands.prepared("soft", (caller, command) -> Command.of("boil", 50))
                         .write("boil millis", (egg, context, command) -> {
                             egg.readyAt = context.nanos()
                                     + Duration.ofMillis(command.integer(0)).toNanos();

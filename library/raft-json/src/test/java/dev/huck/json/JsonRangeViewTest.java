@@ -64,8 +64,8 @@ class JsonRangeViewTest {
                 state -> state.map.headMap("b").keySet(),
                 state -> state.map.headMap("b").values(),
                 state -> state.skipMap.headMap("b").values());
-        assertAll(views.map(
-                view -> () -> assertRefused(state -> state.views.put("", view.apply(state)), "Views.views", "view")));
+        assertAll(views.map(view ->
+                () -> assertRefused(state -> state.views.put("", view.apply(state)), "Views.views", "view")));
     }
 
     @Test

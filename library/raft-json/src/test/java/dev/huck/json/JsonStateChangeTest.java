@@ -92,10 +92,7 @@ class JsonStateChangeTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             count    | 1.5                         | Fields.count    | 1.5 would become the Integer 1
             count    | null                        | Fields.count    | null would become
             count    | "007"                       | Fields.count    | would become
@@ -186,7 +183,8 @@ class JsonStateChangeTest {
         }
     }
 
-    record Formatted(@JsonFormat(shape = JsonFormat.Shape.STRING) long id) {}
+    record Formatted(
+            @JsonFormat(shape = JsonFormat.Shape.STRING) long id) {}
 
     @SuppressWarnings("unused") // the fields are only saved and restored
     static final class Unchanged {

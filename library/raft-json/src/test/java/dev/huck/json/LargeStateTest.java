@@ -1,6 +1,5 @@
 package dev.huck.json;
 
-import java.nio.charset.StandardCharsets;
 import static dev.huck.json.ServiceDriver.assertFails;
 import static dev.huck.json.ServiceDriver.bytesOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -13,6 +12,7 @@ import dev.huck.raft.api.Read;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.Write;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -284,8 +284,10 @@ class ProgramCheckTest {
                         new Stamp(),
                         commands -> commands.write(
                                 "stamp", (state, context, command) -> state.millis = System.currentTimeMillis())));
-        Machines.json(new Count(), commands -> commands.write("count", (state, context, command) -> ++state.value)
-                .read("age", (state, context, command) -> System.currentTimeMillis() - state.value));
+        Machines.json(
+                new Count(),
+                commands -> commands.write("count", (state, context, command) -> ++state.value)
+                        .read("age", (state, context, command) -> System.currentTimeMillis() - state.value));
     }
 
     interface Queue {
@@ -349,15 +351,13 @@ class ProgramCheckTest {
     /** Compiles a service as Maven does by default: with debug information, and without -parameters. */
     @SuppressWarnings("unchecked") // The class implements the interface.
     private static ServiceDriver bank(Path folder, String first, String second) throws Exception {
-        Path source = Files.writeString(
-                Files.createDirectory(folder).resolve("Bank.java"),
-                """
+        Path source =
+                Files.writeString(Files.createDirectory(folder).resolve("Bank.java"), """
                 public interface Bank {
                     @dev.huck.raft.api.Write void pay(String %1$s, String %2$s);
                     class Accounts implements Bank { long count; public void pay(String %1$s, String %2$s) { count++; } }
                 }
-                """
-                        .formatted(first, second));
+                """.formatted(first, second));
         String api = Path.of(Write.class
                         .getProtectionDomain()
                         .getCodeSource()

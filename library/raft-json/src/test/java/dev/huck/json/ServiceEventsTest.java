@@ -79,8 +79,10 @@ class ServiceEventsTest {
         ServiceDriver node = node(Retyped.class, 7L, "text");
         assertFails(IllegalArgumentException.class, "not java.lang.String", () -> node.apply("act"));
         assertEquals(List.of("7"), node.events);
-        assertFails(IllegalStateException.class, "@Emits", () -> node(Silent.class, 7L)
-                .apply("act"));
+        assertFails(
+                IllegalStateException.class,
+                "@Emits",
+                () -> node(Silent.class, 7L).apply("act"));
     }
 
     @Test
@@ -105,8 +107,9 @@ class ServiceEventsTest {
         assertEquals(
                 assertThrows(CommandException.class, () -> node(Silent.class).apply("huck.as", "anna", "act"))
                         .getMessage(),
-                assertThrows(RewordedException.class, () -> node(VersionedCaller.class)
-                                .apply("huck.as", "anna", "act"))
+                assertThrows(
+                                RewordedException.class,
+                                () -> node(VersionedCaller.class).apply("huck.as", "anna", "act"))
                         .comparedMessage());
     }
 

@@ -157,7 +157,11 @@ class ServiceHeldUpgradeTest {
     /** {@link New} with further additions of the same version. */
     interface Fixed {
         record Order(
-                String item, @Since(2) Optional<String> note, New.Size size, @Since(2) int count, @Since(2) int box) {}
+                String item,
+                @Since(2) Optional<String> note,
+                New.Size size,
+                @Since(2) int count,
+                @Since(2) int box) {}
 
         @Write
         New.Receipt place(List<Order> orders, @Since(2) Optional<String> coupon);

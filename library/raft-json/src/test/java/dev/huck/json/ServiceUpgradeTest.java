@@ -75,7 +75,11 @@ class ServiceUpgradeTest {
             LARGE
         }
 
-        record Order(String item, @Since(2) Optional<String> note, Size size, @Since(2) int count) {}
+        record Order(
+                String item,
+                @Since(2) Optional<String> note,
+                Size size,
+                @Since(2) int count) {}
 
         record Receipt(int number, @Since(2) String greeting) {}
 

@@ -25,8 +25,9 @@ class SharedStateTest {
     }
 
     private void assertRefused(String name, Supplier<Machine> machines) {
-        String message = String.valueOf(assertThrows(HuckException.StartFailed.class, () -> open(name, machines)
-                        .close())
+        String message = String.valueOf(assertThrows(
+                        HuckException.StartFailed.class,
+                        () -> open(name, machines).close())
                 .getMessage());
         assertTrue(message.contains("already the state of another machine") && message.contains("Spring"), message);
     }

@@ -188,11 +188,14 @@ class TableClusterTest {
             Page<Long> first = bank.balances(Optional.empty());
             assertEquals(new Page<>(Collections.nCopies(4, 100L), Optional.empty()), bank.balances(first.next()));
             assertFails(CommandException.class, "invalid cursor", () -> bank.balances(Optional.of("!")));
-            assertFails(CommandException.class, "unknown command", () -> node.client()
-                    .send("huck.full", 1)
-                    .toCompletableFuture()
-                    .join()
-                    .orThrow());
+            assertFails(
+                    CommandException.class,
+                    "unknown command",
+                    () -> node.client()
+                            .send("huck.full", 1)
+                            .toCompletableFuture()
+                            .join()
+                            .orThrow());
         }
     }
 
@@ -332,8 +335,10 @@ class TableClusterTest {
         try (TestCluster cluster = TestCluster.of(2, () -> Machines.of(Numbers.class, new Careless()))
                 .start()) {
             List.of("a", "odd", "z").forEach(cluster.as(Numbers.class)::draw);
-            assertFails(CommandException.class, "at the key odd of drawn", () -> cluster.send("raft", "compare")
-                    .orThrow());
+            assertFails(
+                    CommandException.class,
+                    "at the key odd of drawn",
+                    () -> cluster.send("raft", "compare").orThrow());
         }
     }
 

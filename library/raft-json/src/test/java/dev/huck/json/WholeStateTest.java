@@ -1,10 +1,5 @@
 package dev.huck.json;
 
-import dev.huck.raft.api.Node;
-import dev.huck.raft.api.Client;
-import dev.huck.raft.api.Machine;
-import org.junit.jupiter.api.Timeout;
-import java.util.function.Supplier;
 import static dev.huck.json.ServiceDriver.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -15,8 +10,11 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.huck.raft.api.Client;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Read;
 import dev.huck.raft.api.Write;
 import dev.huck.raft.testkit.cluster.TestCluster;
@@ -32,9 +30,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TimeZone;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Checks that a snapshot has all of a state, whatever its annotations for REST say. */
 class WholeStateTest {
@@ -49,7 +49,10 @@ class WholeStateTest {
     @JsonIgnoreProperties({"note", "removed"})
     record User(
             @JsonIgnore String hash,
-            @JsonProperty(access = JsonProperty.Access.WRITE_ONLY) String token,
+
+            @JsonProperty(access = JsonProperty.Access.WRITE_ONLY)
+            String token,
+
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> roles,
             @JsonFormat(pattern = "yyyy-MM-dd HH:mm") LocalDateTime created,
             String note) {
@@ -119,13 +122,16 @@ class WholeStateTest {
     void nodesAreEqualOnceTheProtocolRises() {
         Supplier<Machine> program = () -> Machines.of(Users.class, new Annotated());
         List<Node> upgraded = new ArrayList<>();
-        try (TestCluster cluster = TestCluster.of(3, program).options(options -> options.protocolMax(6)).start()) {
+        try (TestCluster cluster = TestCluster.of(3, program)
+                .options(options -> options.protocolMax(6))
+                .start()) {
             try {
                 for (int number = 0; number < 3; number++) {
                     // Each restart loses the hashes of all users so far.
                     cluster.node(2).client().as(Users.class).add("early");
                     cluster.node(number).close();
-                    Node node = Node.open(cluster.directory(number), cluster.node(number).address(), program);
+                    Node node = Node.open(
+                            cluster.directory(number), cluster.node(number).address(), program);
                     upgraded.add(node);
                     node.client().as(Users.class).describe();
                 }
@@ -239,9 +245,10 @@ class WholeStateTest {
     void missingNumberIsRefusedAndAKeyKnowsADurationInAnySpelling() {
         try (TestCluster cluster =
                 TestCluster.of(1, () -> Machines.of(Payments.class, new Till())).start()) {
-            assertFails(CommandException.class, "needs a value for Payment.amount", () -> cluster.send(
-                            "pay", "{\"to\":\"ben\"}", "P1D")
-                    .orThrow());
+            assertFails(
+                    CommandException.class,
+                    "needs a value for Payment.amount",
+                    () -> cluster.send("pay", "{\"to\":\"ben\"}", "P1D").orThrow());
             for (String delay : List.of("P1D", "PT24H")) {
                 assertEquals(
                         5,

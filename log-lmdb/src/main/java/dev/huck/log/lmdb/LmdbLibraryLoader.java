@@ -112,12 +112,11 @@ final class LmdbLibraryLoader {
 
     /** Returns the name of the native library for an operating system and architecture, or null if none is shipped. */
     static @Nullable String libraryName(String os, String architecture) {
-        String arch =
-                switch (architecture) {
-                    case "amd64", "x86_64" -> "x86_64";
-                    case "aarch64", "arm64" -> "aarch64";
-                    default -> null;
-                };
+        String arch = switch (architecture) {
+            case "amd64", "x86_64" -> "x86_64";
+            case "aarch64", "arm64" -> "aarch64";
+            default -> null;
+        };
         String system = os.toLowerCase(Locale.ROOT);
         if (arch == null) {
             return null;

@@ -126,8 +126,10 @@ public final class HuckMetrics implements MeterBinder, AutoCloseable {
                 .toList();
         return switch (series.type) {
             case COUNTER ->
-                FunctionCounter.builder(name(series, "_total"), this, all -> all.sample(series)
-                                .value())
+                FunctionCounter.builder(
+                                name(series, "_total"),
+                                this,
+                                all -> all.sample(series).value())
                         .description(series.help)
                         .tags(tags)
                         .register(registry);

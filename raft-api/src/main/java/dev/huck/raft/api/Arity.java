@@ -62,18 +62,16 @@ public record Arity(int least, int most) {
     }
 
     private static Arity of(CommandArgument argument) {
-        Arity words =
-                switch (argument.kind()) {
-                    case STRING, TOKEN -> arity(1);
-                    case BLOCK -> of(argument.parts());
-                    case ONE_OF -> {
-                        List<Arity> each =
-                                argument.parts().stream().map(Arity::of).toList();
-                        yield arity(
-                                each.stream().mapToInt(Arity::least).min().orElse(0),
-                                each.stream().mapToInt(Arity::most).max().orElse(0));
-                    }
-                };
+        Arity words = switch (argument.kind()) {
+            case STRING, TOKEN -> arity(1);
+            case BLOCK -> of(argument.parts());
+            case ONE_OF -> {
+                List<Arity> each = argument.parts().stream().map(Arity::of).toList();
+                yield arity(
+                        each.stream().mapToInt(Arity::least).min().orElse(0),
+                        each.stream().mapToInt(Arity::most).max().orElse(0));
+            }
+        };
         int token = argument.token().isEmpty() || argument.kind() == CommandArgument.Kind.TOKEN ? 0 : 1;
         boolean unlimited = argument.multiple() || words.most == Integer.MAX_VALUE;
         return new Arity(

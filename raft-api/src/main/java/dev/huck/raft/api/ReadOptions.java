@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param minIndex at any level: the log index that must have been applied, such as another client's
  *     {@link Client#lastIndex}; 0 for none
  */
-public record ReadOptions(@Nullable Consistency consistency, @Nullable Duration maxStale, long minIndex) {
+public record ReadOptions(
+        @Nullable Consistency consistency, @Nullable Duration maxStale, long minIndex) {
     /** The defaults of the connection or the node. */
     public static final ReadOptions DEFAULT = new ReadOptions(null, null, 0);
 

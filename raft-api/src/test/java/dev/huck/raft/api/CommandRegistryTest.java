@@ -95,8 +95,7 @@ class CommandRegistryTest {
 
     @Test
     void helpIsGeneratedFromTheCommandDescriptions() {
-        assertEquals(
-                """
+        assertEquals("""
                 7
                 CLIENT <subcommand> [<arg> [value] [opt] ...]. Subcommands are:
                 SETNAME <name>
@@ -104,10 +103,8 @@ class CommandRegistryTest {
                 KILL <ip:port>|ID <client-id> [SKIPME YES|NO]
                     Closes some.
                 HELP
-                    Prints this help.""",
-                registry.find(command("client help")));
-        assertEquals(
-                """
+                    Prints this help.""", registry.find(command("client help")));
+        assertEquals("""
                 8
                 COMMAND <subcommand> [<arg> [value] [opt] ...]. Subcommands are:
                 (no subcommand)
@@ -116,8 +113,7 @@ class CommandRegistryTest {
                     Counts them, with a word about what is counted that does not fit on one
                     line.
                 HELP
-                    Prints this help.""",
-                registry.find(command("command help")));
+                    Prints this help.""", registry.find(command("command help")));
     }
 
     @Test

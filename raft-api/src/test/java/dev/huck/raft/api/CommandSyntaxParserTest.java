@@ -41,13 +41,12 @@ class CommandSyntaxParserTest {
     private static String text(CommandArgument argument) {
         String token = argument.token();
         String inside = text(argument.parts());
-        String text =
-                switch (argument.kind()) {
-                    case STRING -> (token.isEmpty() ? "" : token + ":") + argument.name();
-                    case TOKEN -> token;
-                    case ONE_OF -> argument.name() + "<" + inside + ">";
-                    case BLOCK -> argument.name() + "{" + (token.isEmpty() ? "" : token + ": ") + inside + "}";
-                };
+        String text = switch (argument.kind()) {
+            case STRING -> (token.isEmpty() ? "" : token + ":") + argument.name();
+            case TOKEN -> token;
+            case ONE_OF -> argument.name() + "<" + inside + ">";
+            case BLOCK -> argument.name() + "{" + (token.isEmpty() ? "" : token + ": ") + inside + "}";
+        };
         return text + (argument.optional() ? "?" : "") + (argument.multiple() ? "*" : "");
     }
 }

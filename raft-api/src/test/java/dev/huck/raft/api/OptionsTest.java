@@ -56,13 +56,17 @@ class OptionsTest {
 
     @Test
     void contradictoryOptionsAreRejected() {
-        assertThrows(HuckException.StartFailed.class, () -> Options.builder()
-                .electionTimeoutMin(Duration.ofMillis(200))
-                .build());
-        assertThrows(HuckException.StartFailed.class, () -> Options.builder()
-                .address("127.0.0.1:1")
-                .join("127.0.0.1:1")
-                .build());
+        assertThrows(
+                HuckException.StartFailed.class,
+                () -> Options.builder()
+                        .electionTimeoutMin(Duration.ofMillis(200))
+                        .build());
+        assertThrows(
+                HuckException.StartFailed.class,
+                () -> Options.builder()
+                        .address("127.0.0.1:1")
+                        .join("127.0.0.1:1")
+                        .build());
     }
 
     @Test

@@ -28,12 +28,11 @@ record ClientErrorLimits(int transferErrors, int killErrors, boolean forbidsDupl
                 && variant.forwards()
                 && (row.mode() == ClientConnectionMode.PLAIN || row.mode() == ClientConnectionMode.LEADER);
         // The client fails immediately until it knows the new leader, and the test retries every 50 ms.
-        boolean failsFast =
-                switch (row.client()) {
-                    case "Jedis", "redis-py" -> row.mode() == ClientConnectionMode.SENTINEL;
-                    case "redis-cli -c" -> variant == ClientMatrixClusterVariant.MOVED;
-                    default -> false;
-                };
+        boolean failsFast = switch (row.client()) {
+            case "Jedis", "redis-py" -> row.mode() == ClientConnectionMode.SENTINEL;
+            case "redis-cli -c" -> variant == ClientMatrixClusterVariant.MOVED;
+            default -> false;
+        };
         // A write that is pending during the leadership transfer is answered with READONLY, as after Redis's FAILOVER.
         boolean isRefused = variant == ClientMatrixClusterVariant.SENTINEL
                 && List.of("Jedis", "Lettuce", "ioredis", "redis-py").contains(row.client());

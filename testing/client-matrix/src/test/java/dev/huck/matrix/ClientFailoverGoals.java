@@ -11,8 +11,7 @@ import java.util.List;
  * reached them; only {@link ClientErrorLimits} fail a build.
  */
 final class ClientFailoverGoals {
-    static final String TEXT =
-            """
+    static final String TEXT = """
             Targets: no warning, no error at the hand-over, nothing lost. When the leader is killed, clients of other
             nodes see no error and a gap of at most 2 s. * marks clients that follow the leader, and so lose their node.
             """;

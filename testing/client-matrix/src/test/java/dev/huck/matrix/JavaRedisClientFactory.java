@@ -95,28 +95,26 @@ final class JavaRedisClientFactory {
         Set<HostAndPort> all = new LinkedHashSet<>();
         nodes.forEach(node -> all.add(HostAndPort.from(node)));
         JedisClientConfig config = jedisConfig();
-        UnifiedJedis jedis =
-                switch (mode) {
-                    case PLAIN, LEADER ->
-                        RedisClient.builder()
-                                .hostAndPort(all.iterator().next())
-                                .clientConfig(config)
-                                .build();
-                    case CLUSTER ->
-                        redis.clients.jedis.RedisClusterClient.builder()
-                                .nodes(all)
-                                .clientConfig(config)
-                                .build();
-                    case SENTINEL -> {
-                        var builder = RedisSentinelClient.builder()
-                                .masterName("mymaster")
-                                .sentinels(all);
-                        yield (login == null
-                                        ? builder
-                                        : builder.sentinelClientConfig(config).clientConfig(config))
-                                .build();
-                    }
-                };
+        UnifiedJedis jedis = switch (mode) {
+            case PLAIN, LEADER ->
+                RedisClient.builder()
+                        .hostAndPort(all.iterator().next())
+                        .clientConfig(config)
+                        .build();
+            case CLUSTER ->
+                redis.clients.jedis.RedisClusterClient.builder()
+                        .nodes(all)
+                        .clientConfig(config)
+                        .build();
+            case SENTINEL -> {
+                var builder =
+                        RedisSentinelClient.builder().masterName("mymaster").sentinels(all);
+                yield (login == null
+                                ? builder
+                                : builder.sentinelClientConfig(config).clientConfig(config))
+                        .build();
+            }
+        };
         return pusher(number -> jedis.rpush(key, number), jedis::close);
     }
 

@@ -26,8 +26,7 @@ class RedisConfigurationFileIT {
     Path folder;
 
     private String file() throws Exception {
-        String text =
-                """
+        String text = """
                 maxmemory 256mb
                 maxmemory-policy allkeys-lru
                 notify-keyspace-events Ex

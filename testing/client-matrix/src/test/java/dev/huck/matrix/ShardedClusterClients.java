@@ -74,8 +74,11 @@ final class ShardedClusterClients {
         return List.of(
                 row("php-redis", "php", program("php", "src/test/php/shards.php")),
                 row("ioredis MULTI", "node", program("node", node, "transactions")),
-                row("MULTI, usual port", "node", (mode, key, nodes) -> program("node", node, "usual-port")
-                        .open(mode, key, List.of(usualAddress))),
+                row(
+                        "MULTI, usual port",
+                        "node",
+                        (mode, key, nodes) ->
+                                program("node", node, "usual-port").open(mode, key, List.of(usualAddress))),
                 row("BullMQ flows", "node", program("node", node, "flows")),
                 row("Socket.IO", "node", program("node", node, "sockets")),
                 allMasters("scan"),

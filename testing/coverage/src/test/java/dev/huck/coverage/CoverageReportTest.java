@@ -17,15 +17,13 @@ class CoverageReportTest {
 
     @Test
     void branchesAreListedUnlessTheirLineAndCountAreExplained() throws IOException {
-        String report =
-                """
+        String report = """
                 <!DOCTYPE report PUBLIC "-//JACOCO//DTD Report 1.1//EN" "report.dtd">
                 <report><package name="a/log"><sourcefile name="Log.java">
                 <line nr="1" mb="1" cb="1"/><line nr="2" mb="2" cb="2"/><line nr="3" mb="0" cb="2"/>
                 </sourcefile></package></report>
                 """;
-        String explanations =
-                """
+        String explanations = """
                 # A comment.
                 Log.java 1 of 2: first
                     The reason.
@@ -43,8 +41,7 @@ class CoverageReportTest {
 
     @Test
     void oneExplanationCoversOneMutant() throws IOException {
-        String mutant =
-                """
+        String mutant = """
                 <mutation detected="%s"><sourceFile>Log.java</sourceFile><mutatedClass>a.log.Log$Entry</mutatedClass>
                 <lineNumber>3</lineNumber><mutator>org.pitest.MathMutator</mutator></mutation>
                 """;

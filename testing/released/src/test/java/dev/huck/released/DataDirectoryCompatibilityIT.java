@@ -44,11 +44,12 @@ class DataDirectoryCompatibilityIT {
 
     /** Returns the release and the name of each {@code data/NAME.txt} that the filter accepts. */
     private static Stream<Arguments> recordings(BiPredicate<RecordedReleaseFiles, String> filter) {
-        return RecordedReleaseFiles.all().stream().flatMap(release -> release.files("data").stream()
-                .filter(file -> file.toString().endsWith(".txt"))
-                .map(RecordedReleaseFiles::baseName)
-                .filter(name -> !name.startsWith("orders-") && filter.test(release, name))
-                .map(name -> Arguments.of(release, name)));
+        return RecordedReleaseFiles.all().stream()
+                .flatMap(release -> release.files("data").stream()
+                        .filter(file -> file.toString().endsWith(".txt"))
+                        .map(RecordedReleaseFiles::baseName)
+                        .filter(name -> !name.startsWith("orders-") && filter.test(release, name))
+                        .map(name -> Arguments.of(release, name)));
     }
 
     @ParameterizedTest

@@ -208,9 +208,10 @@ class HeldRollingUpgradeIT {
     }
 
     private void create(NodeProcess node, String group) throws Exception {
-        Await.until("the group " + group, () -> String.valueOf(
-                        node.ask("RAFT", "GROUP", "CREATE", group, "NODES", "a", "b"))
-                .matches("OK|.*EXISTS.*"));
+        Await.until(
+                "the group " + group,
+                () -> String.valueOf(node.ask("RAFT", "GROUP", "CREATE", group, "NODES", "a", "b"))
+                        .matches("OK|.*EXISTS.*"));
         groups.add(group);
     }
 

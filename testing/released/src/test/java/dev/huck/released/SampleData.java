@@ -16,8 +16,7 @@ import java.util.stream.Stream;
  * In the commands, ? stands for a name that differs in each round.
  */
 enum SampleData {
-    CLONE(
-            """
+    CLONE("""
             SET {?}string LONG
             APPEND {?}string more
             SET {?}expires soon PX 50
@@ -47,8 +46,7 @@ enum SampleData {
             CONFIG SET maxmemory-policy allkeys-lfu
             MGET {?}string {?}stays
             """),
-    COORDINATOR(
-            """
+    COORDINATOR("""
             BLOB PUT /?/blob first
             BLOB PUT /?/blob second TYPE text/html
             BLOB PUT /?/gone soon

@@ -50,8 +50,9 @@ class TypedServiceCompatibilityIT {
     }
 
     static Stream<Arguments> clusters() {
-        return Stream.of(Engine.values()).flatMap(engine -> Stream.of(Layout.ONE_GROUP, Layout.OWN_GROUP)
-                .map(layout -> Arguments.of(RecordedReleaseFiles.newest(), layout, engine)));
+        return Stream.of(Engine.values())
+                .flatMap(engine -> Stream.of(Layout.ONE_GROUP, Layout.OWN_GROUP)
+                        .map(layout -> Arguments.of(RecordedReleaseFiles.newest(), layout, engine)));
     }
 
     @TestFactory
@@ -146,15 +147,17 @@ class TypedServiceCompatibilityIT {
                 assertEquals(
                         "OK",
                         updated.ask("RAFT", "GROUP", "CREATE", layout.groups().get(0), "NODES", updated.address()));
-                Await.until("the group's move", () -> "OK"
-                        .equals(updated.ask(
-                                "RAFT",
-                                "GROUP",
-                                "PLACE",
-                                layout.groups().get(0),
-                                updated.address(),
-                                old.address(),
-                                third.address())));
+                Await.until(
+                        "the group's move",
+                        () -> "OK"
+                                .equals(updated.ask(
+                                        "RAFT",
+                                        "GROUP",
+                                        "PLACE",
+                                        layout.groups().get(0),
+                                        updated.address(),
+                                        old.address(),
+                                        third.address())));
                 layout.awaitGroups(cluster);
             }
 

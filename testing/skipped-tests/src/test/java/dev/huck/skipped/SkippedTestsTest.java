@@ -17,9 +17,7 @@ class SkippedTestsTest {
     @Test
     void listsDisabledTestsFailedAssumptionsAndSkippedLinesOfThisBuild() throws IOException {
         Path reports = Files.createDirectories(project.resolve("examples/guide/target/failsafe-reports"));
-        Files.writeString(
-                reports.resolve("TEST-a.FirstIT.xml"),
-                """
+        Files.writeString(reports.resolve("TEST-a.FirstIT.xml"), """
                 <testsuite>
                   <testcase classname="a.FirstIT" name="passes"/>
                   <testcase classname="a.FirstIT" name="disabled"><skipped message="needs &quot;root&quot;"/></testcase>

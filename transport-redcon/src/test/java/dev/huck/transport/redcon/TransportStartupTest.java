@@ -93,8 +93,10 @@ class TransportStartupTest {
     void errorNamesAPortThatIsInUse() throws IOException {
         try (TransportFixture served = new TransportFixture()) {
             String address = served.transport.address();
-            IOException failed = assertThrows(IOException.class, () -> new RedconProvider()
-                    .open(Options.builder().address(address).build()));
+            IOException failed = assertThrows(
+                    IOException.class,
+                    () -> new RedconProvider()
+                            .open(Options.builder().address(address).build()));
             assertEquals(
                     "can't listen on " + address + ": address already in use",
                     String.valueOf(failed.getMessage()).toLowerCase(Locale.ROOT));
@@ -103,8 +105,10 @@ class TransportStartupTest {
 
     @Test
     void malformedAddressIsRejected() {
-        HuckException refused = assertThrows(HuckException.StartFailed.class, () -> new RedconProvider()
-                .open(Options.builder().address("here").build()));
+        HuckException refused = assertThrows(
+                HuckException.StartFailed.class,
+                () -> new RedconProvider()
+                        .open(Options.builder().address("here").build()));
         assertEquals("ERR invalid address 'here': expected host:port, [ipv6]:port or port", refused.getMessage());
     }
 

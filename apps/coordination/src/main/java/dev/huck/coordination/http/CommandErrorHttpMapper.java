@@ -21,15 +21,14 @@ final class CommandErrorHttpMapper {
     static Response of(Answer answer, int conflict) {
         String text = ((Result.Error) answer.result()).message();
         int space = Math.max(0, text.indexOf(' '));
-        int status =
-                switch (text.substring(0, space)) {
-                    case "CONFLICT" -> conflict;
-                    case "NOTFOUND" -> 404;
-                    case "WRONGTYPE", "INUSE", "EXISTS" -> 409;
-                    case "GONE", "ENDED" -> 410;
-                    case "TOOLARGE" -> 413;
-                    default -> 0;
-                };
+        int status = switch (text.substring(0, space)) {
+            case "CONFLICT" -> conflict;
+            case "NOTFOUND" -> 404;
+            case "WRONGTYPE", "INUSE", "EXISTS" -> 409;
+            case "GONE", "ENDED" -> 410;
+            case "TOOLARGE" -> 413;
+            default -> 0;
+        };
         return status == 0 ? Response.error(answer) : Response.text(status, text.substring(space + 1));
     }
 

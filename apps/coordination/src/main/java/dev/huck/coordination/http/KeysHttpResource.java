@@ -74,12 +74,11 @@ final class KeysHttpResource implements Resource {
         HttpReadParameters given = HttpReadParameters.of(request, "children", "stream", "count", "after", "role");
         boolean withChildren = given.isTrue("children");
         // Tansu answers from the local, possibly stale state by default. Here the client must ask for that.
-        ReadOptions options =
-                switch (given.text("role").orElse("leader").toLowerCase(Locale.ROOT)) {
-                    case "any" -> ReadOptions.at(Consistency.LOW);
-                    case "leader" -> ReadOptions.DEFAULT;
-                    default -> throw new IllegalArgumentException("role is any or leader");
-                };
+        ReadOptions options = switch (given.text("role").orElse("leader").toLowerCase(Locale.ROOT)) {
+            case "any" -> ReadOptions.at(Consistency.LOW);
+            case "leader" -> ReadOptions.DEFAULT;
+            default -> throw new IllegalArgumentException("role is any or leader");
+        };
         if (given.text("count").isPresent() && (!withChildren || given.isTrue("stream"))) {
             throw new IllegalArgumentException("count needs children=true, without stream");
         }

@@ -54,8 +54,10 @@ final class SessionsHttpResource implements Resource {
         for (String name : OPEN_PARAMETERS) {
             given.bytes(name).ifPresent(value -> arguments.addAll(List.of(name, value)));
         }
-        return send(request, arguments, id -> json(201, Map.of("session", id.asString()))
-                .with("session", id.asString()));
+        return send(
+                request,
+                arguments,
+                id -> json(201, Map.of("session", id.asString())).with("session", id.asString()));
     }
 
     private static CompletionStage<Response> use(Request request, String id) {

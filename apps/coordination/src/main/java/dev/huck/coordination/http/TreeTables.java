@@ -118,9 +118,12 @@ final class TreeTables {
 
     /** No command reads the middle of a queue. */
     private CompletionStage<DataTable> queue(String path) {
-        return queueCell("len", path).thenCompose(length -> queueCell("front", path)
-                .thenCombine(queueCell("back", path), (front, back) -> new DataTable("Length", "Front", "Back")
-                        .row("", length, front, back)));
+        return queueCell("len", path)
+                .thenCompose(length -> queueCell("front", path)
+                        .thenCombine(
+                                queueCell("back", path),
+                                (front, back) ->
+                                        new DataTable("Length", "Front", "Back").row("", length, front, back)));
     }
 
     private CompletionStage<String> queueCell(String subcommand, String path) {

@@ -46,21 +46,34 @@ final class LockCommandTable {
     void declare(CommandTable.Builder table) {
         table.group("locks");
         table.container("session", "Owners of locks, which lose everything they hold unless they are renewed.");
-        table.write("session|open", arity(1, 7), withExpiry(sessions::open), spec -> spec.help(
-                        "Opens a session and returns its id.", "[TTL seconds]", "[LABEL text]", "[ID uuid]")
-                .check(LockSessionCommands::checkOpen));
+        table.write(
+                "session|open",
+                arity(1, 7),
+                withExpiry(sessions::open),
+                spec -> spec.help("Opens a session and returns its id.", "[TTL seconds]", "[LABEL text]", "[ID uuid]")
+                        .check(LockSessionCommands::checkOpen));
         UnaryOperator<CommandSpec> ofSession = spec -> spec.check(command -> SessionIdArgument.of(command, 1));
-        table.write("session|renew", arity(2), withExpiry(sessions::renew), spec -> ofSession
-                .apply(spec)
-                .flags(FREES_MEMORY)
-                .help("Restarts a session's time to live, and returns it.", "id"));
-        table.write("session|close", arity(2), withExpiry(sessions::close), spec -> ofSession
-                .apply(spec)
-                .flags(FREES_MEMORY)
-                .help("Ends a session, releases its locks, and deletes its keys.", "id"));
-        table.read("session|get", arity(2), (context, command, reply) -> sessions.get(command, reply), spec -> ofSession
-                .apply(spec)
-                .help("Shows a session.", "id"));
+        table.write(
+                "session|renew",
+                arity(2),
+                withExpiry(sessions::renew),
+                spec -> ofSession
+                        .apply(spec)
+                        .flags(FREES_MEMORY)
+                        .help("Restarts a session's time to live, and returns it.", "id"));
+        table.write(
+                "session|close",
+                arity(2),
+                withExpiry(sessions::close),
+                spec -> ofSession
+                        .apply(spec)
+                        .flags(FREES_MEMORY)
+                        .help("Ends a session, releases its locks, and deletes its keys.", "id"));
+        table.read(
+                "session|get",
+                arity(2),
+                (context, command, reply) -> sessions.get(command, reply),
+                spec -> ofSession.apply(spec).help("Shows a session.", "id"));
         table.read(
                 "session|list",
                 arity(1, 5),
@@ -69,7 +82,10 @@ final class LockCommandTable {
                         .help("Shows all sessions, or a page of them.", "[AFTER id] [COUNT sessions]"));
 
         table.write(
-                LockFeature.HOLD_GRANTS, arity(1), withExpiry(this::holdGrants), spec -> spec.flags("admin", "audit")
+                LockFeature.HOLD_GRANTS,
+                arity(1),
+                withExpiry(this::holdGrants),
+                spec -> spec.flags("admin", "audit")
                         .help(
                                 "Grants no new locks for at least some time; 0 ends a hold. Returns for how many seconds clients may rely on earlier locks.",
                                 "seconds")
@@ -106,12 +122,18 @@ final class LockCommandTable {
         declareCommonCommands(table, "election", SynchronizationPrimitiveKind.ELECTION);
 
         table.container("semaphore", "A number of permits, granted in order of arrival.");
-        table.write("semaphore|set", arity(3), withExpiry(claims::set), spec -> withPathKey(spec)
-                .help("Creates a semaphore, or changes its size.", "path", "permits")
-                .check(LockClaimCommands::checkSize));
-        table.write("semaphore|delete", arity(2), withExpiry(claims::delete), spec -> withPathKey(spec)
-                .flags(FREES_MEMORY)
-                .help("Deletes a semaphore that is not in use.", "path"));
+        table.write(
+                "semaphore|set",
+                arity(3),
+                withExpiry(claims::set),
+                spec -> withPathKey(spec)
+                        .help("Creates a semaphore, or changes its size.", "path", "permits")
+                        .check(LockClaimCommands::checkSize));
+        table.write(
+                "semaphore|delete",
+                arity(2),
+                withExpiry(claims::delete),
+                spec -> withPathKey(spec).flags(FREES_MEMORY).help("Deletes a semaphore that is not in use.", "path"));
         acquire(
                 table,
                 SynchronizationPrimitiveKind.SEMAPHORE,
@@ -182,10 +204,14 @@ final class LockCommandTable {
 
     private void release(CommandTable.Builder table, SynchronizationPrimitiveKind kind, String name, String summary) {
         WriteHandler handler = (context, command, reply) -> claims.release(kind, command, reply);
-        table.write(name, arity(3, 5), withExpiry(handler), spec -> withPathKey(spec)
-                .flags(FREES_MEMORY)
-                .help(summary, "path", "token", "[REQUEST number]")
-                .check(LockClaimCommands::checkRelease));
+        table.write(
+                name,
+                arity(3, 5),
+                withExpiry(handler),
+                spec -> withPathKey(spec)
+                        .flags(FREES_MEMORY)
+                        .help(summary, "path", "token", "[REQUEST number]")
+                        .check(LockClaimCommands::checkRelease));
     }
 
     private void await(CommandTable.Builder table, String name, String summary, WriteHandler handler) {
@@ -201,10 +227,14 @@ final class LockCommandTable {
 
     private void declareCommonCommands(CommandTable.Builder table, String name, SynchronizationPrimitiveKind... kinds) {
         WriteHandler renew = (context, command, reply) -> claims.renew(command, reply, kinds);
-        table.write(name + "|renew", arity(3), withExpiry(renew), spec -> withPathKey(spec)
-                .flags(FREES_MEMORY)
-                .help("Renews the session that holds a token, and returns its time to live.", "path", "token")
-                .check(LockClaimCommands::checkToken));
+        table.write(
+                name + "|renew",
+                arity(3),
+                withExpiry(renew),
+                spec -> withPathKey(spec)
+                        .flags(FREES_MEMORY)
+                        .help("Renews the session that holds a token, and returns its time to live.", "path", "token")
+                        .check(LockClaimCommands::checkToken));
         read(
                 table,
                 name + "|get",
@@ -224,8 +254,10 @@ final class LockCommandTable {
     private static void read(
             CommandTable.Builder table, String name, String summary, BiConsumer<Command, Reply> handler) {
         table.read(
-                name, arity(2), (context, command, reply) -> handler.accept(command, reply), spec -> withPathKey(spec)
-                        .help(summary, "path"));
+                name,
+                arity(2),
+                (context, command, reply) -> handler.accept(command, reply),
+                spec -> withPathKey(spec).help(summary, "path"));
     }
 
     /** Wraps a handler so that overdue sessions and waits expire before the command runs. */

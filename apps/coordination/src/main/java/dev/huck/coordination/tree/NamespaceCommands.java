@@ -57,13 +57,21 @@ public final class NamespaceCommands {
                 arity(1),
                 (context, command, reply) -> refuse(command, reply),
                 spec -> spec.help("Sends this connection's following commands to a namespace.", "namespace"));
-        table.local(CREATE, atLeast(1), NamespaceCommands::refuse, spec -> spec.flags("admin", "audit")
-                .help(
-                        "Creates a namespace on these nodes, or on the three with the fewest replicas.",
-                        "namespace",
-                        "[node ...]"));
-        table.local(DROP, arity(1), NamespaceCommands::refuse, spec -> spec.flags("admin", "audit")
-                .help("Deletes a namespace with its keys, locks and sessions.", "namespace"));
+        table.local(
+                CREATE,
+                atLeast(1),
+                NamespaceCommands::refuse,
+                spec -> spec.flags("admin", "audit")
+                        .help(
+                                "Creates a namespace on these nodes, or on the three with the fewest replicas.",
+                                "namespace",
+                                "[node ...]"));
+        table.local(
+                DROP,
+                arity(1),
+                NamespaceCommands::refuse,
+                spec -> spec.flags("admin", "audit")
+                        .help("Deletes a namespace with its keys, locks and sessions.", "namespace"));
     }
 
     /** Reached only where the state machine runs without a node, as in a test. */

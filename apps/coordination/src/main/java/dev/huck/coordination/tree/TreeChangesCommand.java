@@ -33,27 +33,35 @@ final class TreeChangesCommand {
     }
 
     void declare(CommandTable.Builder table) {
-        table.read("changes", arity(1, 6), this::run, spec -> spec.keys(
-                        KeySpec.after("PATH", 2, 0, 0).access("RO", "access"))
-                .keyPrefixes(command -> TreeChangeFilter.ofChanges(command).keyPrefixes())
-                .check(TreeChangeFilter::ofChanges)
-                .help(
-                        "Returns the changes after this number. If there are more, continue after 'until'.",
-                        "after",
-                        "[COUNT changes]",
-                        "[PATH path]",
-                        "[SUBTREE]"));
-        table.takeover("follow", arity(1, 6), RedisApplier.takingOver(FollowChangesHandler::of), spec -> spec.keys(
-                        1, 1, 1)
-                .keyPrefixes(command -> TreeChangeFilter.ofFollow(command).keyPrefixes())
-                .check(TreeChangeFilter::ofFollow)
-                .help(
-                        "Sends each change of a node as it happens, or only the next one (ONCE).",
-                        "path",
-                        "[SUBTREE]",
-                        "[AFTER change]",
-                        "[ONCE]",
-                        "[PROGRESS]"));
+        table.read(
+                "changes",
+                arity(1, 6),
+                this::run,
+                spec -> spec.keys(KeySpec.after("PATH", 2, 0, 0).access("RO", "access"))
+                        .keyPrefixes(
+                                command -> TreeChangeFilter.ofChanges(command).keyPrefixes())
+                        .check(TreeChangeFilter::ofChanges)
+                        .help(
+                                "Returns the changes after this number. If there are more, continue after 'until'.",
+                                "after",
+                                "[COUNT changes]",
+                                "[PATH path]",
+                                "[SUBTREE]"));
+        table.takeover(
+                "follow",
+                arity(1, 6),
+                RedisApplier.takingOver(FollowChangesHandler::of),
+                spec -> spec.keys(1, 1, 1)
+                        .keyPrefixes(
+                                command -> TreeChangeFilter.ofFollow(command).keyPrefixes())
+                        .check(TreeChangeFilter::ofFollow)
+                        .help(
+                                "Sends each change of a node as it happens, or only the next one (ONCE).",
+                                "path",
+                                "[SUBTREE]",
+                                "[AFTER change]",
+                                "[ONCE]",
+                                "[PROGRESS]"));
     }
 
     private void run(ReadContext context, Command command, Reply reply) {

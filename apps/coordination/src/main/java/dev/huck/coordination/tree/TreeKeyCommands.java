@@ -34,16 +34,21 @@ final class TreeKeyCommands {
 
     void declare(CommandTable.Builder table) {
         table.container("key", "Values by path, with what is known about them.");
-        table.read("key|get", arity(2, 7), this::get, spec -> spec.keys(2, 2, 1)
-                .keyPrefixes(command ->
-                        command.count() > 2 ? List.of(TreePath.of(command, 1).prefixOfDescendants()) : List.of())
-                .check(TreeKeyCommands::checkGet)
-                .help(
-                        "Returns a node, or null if there is none.",
-                        "path",
-                        "[CHILDREN]",
-                        "[COUNT children]",
-                        "[AFTER child]"));
+        table.read(
+                "key|get",
+                arity(2, 7),
+                this::get,
+                spec -> spec.keys(2, 2, 1)
+                        .keyPrefixes(command -> command.count() > 2
+                                ? List.of(TreePath.of(command, 1).prefixOfDescendants())
+                                : List.of())
+                        .check(TreeKeyCommands::checkGet)
+                        .help(
+                                "Returns a node, or null if there is none.",
+                                "path",
+                                "[CHILDREN]",
+                                "[COUNT children]",
+                                "[AFTER child]"));
     }
 
     /** Returns the {@code KEY} commands that write. */

@@ -26,14 +26,18 @@ final class TreeNodeCommands {
     }
 
     void declare(CommandTable.Builder table) {
-        table.read("ls", arity(0, 5), this::list, spec -> spec.keys(1, 1, 1)
-                .keyPrefixes(LsRequest::keyPrefixes)
-                .check(LsRequest::of)
-                .help(
-                        "Lists all paths, or those below one, with their versions.",
-                        "[path]",
-                        "[COUNT nodes]",
-                        "[AFTER path]"));
+        table.read(
+                "ls",
+                arity(0, 5),
+                this::list,
+                spec -> spec.keys(1, 1, 1)
+                        .keyPrefixes(LsRequest::keyPrefixes)
+                        .check(LsRequest::of)
+                        .help(
+                                "Lists all paths, or those below one, with their versions.",
+                                "[path]",
+                                "[COUNT nodes]",
+                                "[AFTER path]"));
     }
 
     static List<TreeWriteOperation> operations() {

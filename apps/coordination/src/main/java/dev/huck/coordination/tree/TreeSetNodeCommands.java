@@ -37,9 +37,17 @@ final class TreeSetNodeCommands {
                         "Returns whether a value is in a set.",
                         "value");
         TreeSetNodeCommands sets = new TreeSetNodeCommands(tree);
-        table.read("set|range", arity(4), sets::range, spec -> spec.keys(2, 2, 1)
-                .check(command -> TreePath.of(command, 1))
-                .help("Returns a page of a set's values, in the order of their bytes.", "path", "offset", "count"));
+        table.read(
+                "set|range",
+                arity(4),
+                sets::range,
+                spec -> spec.keys(2, 2, 1)
+                        .check(command -> TreePath.of(command, 1))
+                        .help(
+                                "Returns a page of a set's values, in the order of their bytes.",
+                                "path",
+                                "offset",
+                                "count"));
         sets.declareAlgebra(table);
     }
 

@@ -256,8 +256,9 @@ public final class TreeChangeBroadcaster implements Node.MessageListener {
                 continue; // another node has already sent this change to the subscriber
             }
             if (subscriber.isWritable() && last != LastTreeChangePerCommand.UNKNOWN) {
-                subscriber.write(texts.computeIfAbsent(new Encoding(subscriber.encoder(), last), each -> each.encoder()
-                        .encode(event, last)));
+                subscriber.write(texts.computeIfAbsent(
+                        new Encoding(subscriber.encoder(), last),
+                        each -> each.encoder().encode(event, last)));
                 subscriber.advanceTo(id);
             } else {
                 continueAlone(subscriber, id - 1);

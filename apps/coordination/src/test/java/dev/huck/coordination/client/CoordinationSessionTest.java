@@ -187,8 +187,9 @@ class CoordinationSessionTest {
     void badInputGetsAnErrorThatSaysWhatToDo() {
         CommandException path = assertThrows(CommandException.class, () -> session.lock("job"));
         assertEquals("ERR a path begins with a slash: /job", path.getMessage());
-        assertThrows(IllegalArgumentException.class, () -> new CoordinationClient(client)
-                .openSession("test", Duration.ofSeconds(1), state -> {}));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> new CoordinationClient(client).openSession("test", Duration.ofSeconds(1), state -> {}));
     }
 
     @Test

@@ -175,8 +175,9 @@ class RecreatedNamespaceTest {
             drop();
             create();
             client.call("BLOB", "PUT", "/services/newest", "x");
-            Await.until("the watch has the newest key", () -> Set.of("/services/newest")
-                    .equals(seen.get()));
+            Await.until(
+                    "the watch has the newest key",
+                    () -> Set.of("/services/newest").equals(seen.get()));
             assertEquals(SessionState.LOST, next.awaitEnd());
         }
     }

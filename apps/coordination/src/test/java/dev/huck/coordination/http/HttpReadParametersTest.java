@@ -56,10 +56,7 @@ class HttpReadParametersTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             If-None-Match: W/"INDEX"     | 304
             If-None-Match: "a,b", "INDEX" | 304
             If-None-Match: *             | 304

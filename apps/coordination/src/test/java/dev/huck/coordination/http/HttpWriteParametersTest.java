@@ -30,10 +30,7 @@ class HttpWriteParametersTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             PUT /api/keys/k                 | value=new&prevValue=other  | ''                       | 409
             PUT /api/keys/k?previndex=9999  | value=new                  | ''                       | 409
             PUT /api/keys/k                 | value=new                  | prevExist: false         | 409
@@ -69,10 +66,7 @@ class HttpWriteParametersTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             PUT /api/keys/k?ttl=900            | value=caf%C3%A9&prevValue=old         | ''
             PUT /api/keys/k                    | value=caf%C3%A9&TTL=900               | prevValue: old
             PUT /api/keys/k?value=caf%C3%A9    | ''                                    | ttl: 900

@@ -21,8 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RegistrationOutageIT {
     private static final int TTL_SECONDS = 10;
     private static final String SESSION = "6f1c2a34-5b7d-4e8f-9a0b-1c2d3e4f5a6b";
-    private static final String SERVICE =
-            """
+    private static final String SERVICE = """
             ask() { curl -sf -m 2 --noproxy '*' "$@"; }
             until ask $1/sessions -d ttl=$3 -d id=$2; do sleep 1; done
             until ask $1/keys/services/web -d value=10.0.0.1:80 -d session=$2; do sleep 1; done

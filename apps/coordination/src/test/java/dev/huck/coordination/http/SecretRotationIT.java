@@ -124,9 +124,11 @@ class SecretRotationIT {
         String after = Files.writeString(folder.resolve("after"), "the-new-secret-of-peers\n")
                 .toString();
         try (ClusterProcesses cluster = start("--auth", OLD, "--peer-secret-file", before)) {
-            rollingRestart(cluster, node -> node.withoutOption("--peer-secret-file")
-                    .withOption("--peer-secret-file", after)
-                    .withOption("--peer-secret-before-file", before));
+            rollingRestart(
+                    cluster,
+                    node -> node.withoutOption("--peer-secret-file")
+                            .withOption("--peer-secret-file", after)
+                            .withOption("--peer-secret-before-file", before));
             rollingRestart(cluster, node -> node.withoutOption("--peer-secret-before-file"));
             for (NodeProcess node : cluster.nodes()) {
                 assertEquals(

@@ -192,10 +192,7 @@ class CoordinatorChecksumTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     tree       | create set /a; set insert /a 1         | create set /a; set insert /a 2
                     changes    | key put /a 1; key put /a 3             | key put /a 2; key put /a 3
                     sessions   | session open ttl 5 id $1               | session open ttl 6 id $1
@@ -257,14 +254,12 @@ class CoordinatorChecksumTest {
                 .run("lock acquire /a session $1; lock acquire /a session $2 wait 5; hold-grants 9")
                 .checksum()
                 .forEach((name, value) -> parts.add(name + " " + Long.toHexString(value)));
-        assertEquals(
-                """
+        assertEquals("""
                 tree 66e81643307b1dcd
                 changes c6cb4bcfa9170d6e
                 sessions dd325460d5600b10
                 locks 6505cce9f2351cc5
                 last token 910a2dec89025cc1
-                grant hold 723b7d820caf31ee""",
-                String.join("\n", parts));
+                grant hold 723b7d820caf31ee""", String.join("\n", parts));
     }
 }

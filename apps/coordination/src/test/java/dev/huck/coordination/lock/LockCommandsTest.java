@@ -213,10 +213,7 @@ class LockCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             LOCK ACQUIRE job                      | ERR a path begins with a slash
             LOCK ACQUIRE /a//b                    | ERR a path has single slashes
             LOCK ACQUIRE /a TTL 4                 | ERR TTL is a whole number from 5 to 3600, not '4'

@@ -70,9 +70,10 @@ class LockFailoverIT {
             for (Future<?> each : connections) {
                 each.get();
             }
-            Await.until("all leases have ended", () -> CoordinatorShell.text(
-                            cluster.awaitLeader().result("SESSION", "LIST"))
-                    .equals("[]"));
+            Await.until(
+                    "all leases have ended",
+                    () -> CoordinatorShell.text(cluster.awaitLeader().result("SESSION", "LIST"))
+                            .equals("[]"));
             System.out.printf("%d cycles, %d grants, %d late writes refused%n", CYCLES, grants(), resource.refused());
         } finally {
             threads.shutdownNow();

@@ -106,12 +106,11 @@ class TreeModelTest {
     private void put(TreePath path, int number, Random random) {
         String kind = List.of("blob", "blob", "set", "queue").get(random.nextInt(4));
         byte[] bytes = Integer.toString(number).getBytes(java.nio.charset.StandardCharsets.UTF_8);
-        TreeNodeContent content =
-                switch (kind) {
-                    case "blob" -> new TreeNodeContent.Blob(bytes, TreeNodeContent.Blob.TEXT);
-                    case "set" -> TreeNodeContent.ValueSet.EMPTY.plus(bytes);
-                    default -> TreeNodeContent.ValueQueue.EMPTY.plus(bytes);
-                };
+        TreeNodeContent content = switch (kind) {
+            case "blob" -> new TreeNodeContent.Blob(bytes, TreeNodeContent.Blob.TEXT);
+            case "set" -> TreeNodeContent.ValueSet.EMPTY.plus(bytes);
+            default -> TreeNodeContent.ValueQueue.EMPTY.plus(bytes);
+        };
         long deadline = random.nextInt(3) == 0 ? now + 1 + random.nextInt(20) : StoredTreeItem.NO_DEADLINE;
         model.values().removeIf(value -> value.deadline() <= now);
         boolean fits = model.entrySet().stream().allMatch(entry -> {

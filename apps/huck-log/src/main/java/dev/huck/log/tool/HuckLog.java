@@ -94,8 +94,9 @@ public final class HuckLog {
                 });
         String version = "huck-log " + version() + " on Java " + Runtime.version();
         line.getCommandSpec().version(version);
-        line.getSubcommands().values().forEach(command -> command.getCommandSpec()
-                .version(version));
+        line.getSubcommands()
+                .values()
+                .forEach(command -> command.getCommandSpec().version(version));
         int code = line.execute(arguments);
         output.flush();
         return code;

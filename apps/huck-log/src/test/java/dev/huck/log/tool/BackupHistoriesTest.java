@@ -73,10 +73,12 @@ class BackupHistoriesTest {
         start();
         cluster.create("a", "busy", "default", "a");
         cluster.create("a", "idle", "default", "a");
-        eventually("the first backups", () -> Stream.of("default", "busy", "idle")
-                .allMatch(group -> HuckLogInvocation.of("verify", "--group", group, backups)
-                                .code()
-                        == 0));
+        eventually(
+                "the first backups",
+                () -> Stream.of("default", "busy", "idle")
+                        .allMatch(group -> HuckLogInvocation.of("verify", "--group", group, backups)
+                                        .code()
+                                == 0));
         cluster.stop("a");
         Path volume = root.resolve("volume");
         try (Stream<Path> files = Files.walk(cluster.directory("a"))) {

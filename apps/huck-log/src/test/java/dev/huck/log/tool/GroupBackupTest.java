@@ -190,11 +190,14 @@ class GroupBackupTest {
             assertEquals(List.of("MANIFEST", "default.backup", "other.backup"), names(set));
             assertContains(HuckLogInvocation.of("verify", set).out(), "group cache: ", "group orders: ", "corrupt=2");
         }
-        eventually("an idle group's archive to advance", () -> completeUntil("other")
-                .isAfter(lostAt));
+        eventually(
+                "an idle group's archive to advance",
+                () -> completeUntil("other").isAfter(lostAt));
         assertTrue(completeUntil("orders").isBefore(lostAt));
-        eventually("the loss", () -> restoreRefusal("a", "orders", "from", root.resolve("typo"))
-                .contains("no such file"));
+        eventually(
+                "the loss",
+                () -> restoreRefusal("a", "orders", "from", root.resolve("typo"))
+                        .contains("no such file"));
 
         cluster.ask("b", "default", "raft", "group", "restore", "orders", "from", backups.toString());
         await(cluster.node("a").groups().restore("cache", GroupRestore.empty()));
@@ -229,8 +232,10 @@ class GroupBackupTest {
         assertEquals(drop, HuckLogInvocation.of("commands", "--name", "RAFT GROUP DROP", backups));
         List<String> all = HuckLogInvocation.of("commands", backups).lines();
         assertEquals(drop.lastLine(), all.get(all.size() - 1));
-        cluster.start("x", options -> options.restore(backups)
-                .restoreBefore(RestorePoint.parse(drop.out().split(" ", -1)[1])));
+        cluster.start(
+                "x",
+                options -> options.restore(backups)
+                        .restoreBefore(RestorePoint.parse(drop.out().split(" ", -1)[1])));
         assertEquals("orders mistake restored", cluster.words("x", "orders"));
         String time = HuckLogInvocation.of("commands", "--key", "mistake", backups)
                 .lastLine()
@@ -283,12 +288,14 @@ class GroupBackupTest {
 
         // The first instance checks the backup. Later ones fail, so the node stops before it has founded the group.
         AtomicInteger instances = new AtomicInteger();
-        cluster.start("x", options -> options.restore(set).kind("own", () -> {
-            if (instances.incrementAndGet() > 1) {
-                throw new IllegalStateException("not now");
-            }
-            return new WordListMachine();
-        }));
+        cluster.start(
+                "x",
+                options -> options.restore(set).kind("own", () -> {
+                    if (instances.incrementAndGet() > 1) {
+                        throw new IllegalStateException("not now");
+                    }
+                    return new WordListMachine();
+                }));
         eventually("the attempt to found the group", () -> instances.get() > 1);
         cluster.close();
         Files.move(set, root.resolve("gone"));
@@ -373,9 +380,11 @@ class GroupBackupTest {
 
     @Test
     void backupsOfADroppedGroupExpireAndAFailingGroupFailsTheCheck() throws Exception {
-        Node node = cluster.start("a", options -> options.backupDirectory(backups)
-                .backupInterval(Duration.ofSeconds(1))
-                .backupRetention(Duration.ofSeconds(2)));
+        Node node = cluster.start(
+                "a",
+                options -> options.backupDirectory(backups)
+                        .backupInterval(Duration.ofSeconds(1))
+                        .backupRetention(Duration.ofSeconds(2)));
         cluster.create("a", "dropped", "default", "a");
         cluster.create("a", "idle", "default", "a");
         awaitBackups(backups, "dropped", "idle");

@@ -95,8 +95,10 @@ final class GroupCluster implements AutoCloseable {
     /** Starts a node that joins another, and waits until it votes. */
     void join(String id, String member, UnaryOperator<Options.Builder> more) throws Exception {
         Node node = start(id, options -> more.apply(options.join(node(member).address())));
-        eventually(id + " to vote", () -> node.status().members().stream()
-                .anyMatch(each -> each.id().equals(id) && each.voting() == Voting.VOTER));
+        eventually(
+                id + " to vote",
+                () -> node.status().members().stream()
+                        .anyMatch(each -> each.id().equals(id) && each.voting() == Voting.VOTER));
     }
 
     void join(String id, String member) throws Exception {
@@ -133,10 +135,12 @@ final class GroupCluster implements AutoCloseable {
     }
 
     void awaitVoters(String id, String group, String... voters) throws Exception {
-        eventually(group + " on " + List.of(voters), () -> node(id).groups().list().stream()
-                .anyMatch(each -> each.name().equals(group)
-                        && each.state() == GroupInfo.State.READY
-                        && each.voters().equals(List.of(voters))));
+        eventually(
+                group + " on " + List.of(voters),
+                () -> node(id).groups().list().stream()
+                        .anyMatch(each -> each.name().equals(group)
+                                && each.state() == GroupInfo.State.READY
+                                && each.voters().equals(List.of(voters))));
     }
 
     static <T> T await(CompletionStage<T> stage) throws Exception {

@@ -185,8 +185,7 @@ class LuaEngineTest extends LuaEngineTestBase {
 
     @Test
     void recurringStringsKeepTheirBytesWhileTheyReplaceEachOtherInTheCache() throws IOException {
-        String script =
-                """
+        String script = """
                 local function work(from)
                   for i = from, from + 700 do
                     for _, key in ipairs({'k' .. i, 'Aa', 'BB', 'k\\200' .. i, 'k' .. i - 600}) do

@@ -31,8 +31,7 @@ class ScriptDeterminismTest extends LuaEngineTestBase {
      * script ends by counting loop iterations until the next garbage collection, which reveals how many steps it has
      * taken.
      */
-    private static final String SCRIPT =
-            """
+    private static final String SCRIPT = """
             math.randomseed(%d)
             local function key() return 'k' .. math.random(6) end
             local functions, log = {}, {}

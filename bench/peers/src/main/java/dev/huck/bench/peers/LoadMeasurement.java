@@ -13,4 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param failure the error message of the first failed command, or null
  */
 record LoadMeasurement(
-        long commands, double seconds, double perSecond, double p50, double p99, @Nullable String failure) {}
+        long commands,
+        double seconds,
+        double perSecond,
+        double p50,
+        double p99,
+        @Nullable String failure) {}

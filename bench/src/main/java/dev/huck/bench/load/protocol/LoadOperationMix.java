@@ -26,8 +26,7 @@ public enum LoadOperationMix {
     ETCD_PUT;
 
     /** A script that counts calls of a key for a number of seconds, and compares the count with a limit. */
-    public static final String RATE_LIMITER_SCRIPT =
-            """
+    public static final String RATE_LIMITER_SCRIPT = """
             local count = redis.call('INCR', KEYS[1])
             if count == 1 then redis.call('EXPIRE', KEYS[1], ARGV[1]) end
             return count <= tonumber(ARGV[2]) and 1 or 0""";

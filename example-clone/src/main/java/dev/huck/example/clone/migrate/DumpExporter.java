@@ -61,8 +61,9 @@ final class DumpExporter {
     private void addOtherParts(MigrationTargetClient cluster, Set<Omission> without) throws InterruptedException {
         ClusterContents contents = new ClusterContents(cluster);
         Map<Omission, Part> parts = new EnumMap<>(Omission.class);
-        parts.put(Omission.GROUPS, () -> contents.createdGroups()
-                .forEach(name -> dumps.put(name + GROUP_SUFFIX, cluster.ofGroup(name))));
+        parts.put(
+                Omission.GROUPS,
+                () -> contents.createdGroups().forEach(name -> dumps.put(name + GROUP_SUFFIX, cluster.ofGroup(name))));
         parts.put(Omission.USERS, () -> {
             List<String> lines = new ArrayList<>();
             contents.users().forEach((name, rules) -> lines.add("user " + name + " " + rules));

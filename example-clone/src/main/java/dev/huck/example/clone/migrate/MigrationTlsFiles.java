@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  * @param authorities the certificates of the trusted authorities; null for Java's default trust store
  * @param certificate the client certificate, for a server that requires mutual TLS
  */
-record MigrationTlsFiles(@Nullable Path authorities, @Nullable Path certificate, @Nullable Path key) {
+record MigrationTlsFiles(
+        @Nullable Path authorities,
+        @Nullable Path certificate,
+        @Nullable Path key) {
 
     boolean areGiven() {
         return authorities != null || certificate != null || key != null;

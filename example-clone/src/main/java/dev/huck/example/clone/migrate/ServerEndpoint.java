@@ -14,7 +14,11 @@ import org.jspecify.annotations.Nullable;
  * @param tls the factory for TLS sockets; null for plain connections
  */
 record ServerEndpoint(
-        String host, int port, @Nullable String user, @Nullable String password, @Nullable SSLSocketFactory tls) {
+        String host,
+        int port,
+        @Nullable String user,
+        @Nullable String password,
+        @Nullable SSLSocketFactory tls) {
     private static final Pattern URL = Pattern.compile(
             "(?:(?<scheme>redis|valkey)(?<tls>s)?://(?:(?<user>[^:]*)(?::(?<password>.*))?@)?)?"
                     + "(?:(?<host>[\\w.-]+)|\\[(?<six>[\\w:.%]+)])(?::(?<port>\\d{1,5}))?(?:/0?)?",

@@ -46,10 +46,11 @@ public final class KeyspaceChecksum {
         return new ComparableState() {
             @Override
             public void addTo(StateChecksum checksum) {
-                image.databases().forEach((number, contents) -> contents.keys()
-                        .visit(
-                                new byte[0],
-                                new KeyspaceChecksum(number, contents.elements(), checksum, names)::addKey));
+                image.databases()
+                        .forEach((number, contents) -> contents.keys()
+                                .visit(
+                                        new byte[0],
+                                        new KeyspaceChecksum(number, contents.elements(), checksum, names)::addKey));
             }
 
             @Override

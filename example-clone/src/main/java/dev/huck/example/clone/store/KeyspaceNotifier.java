@@ -36,7 +36,8 @@ public final class KeyspaceNotifier {
     private record DatabaseKey(int database, ByteBuffer name) {}
 
     /** A changed key and its value before the command. */
-    private record ChangedKey(int database, byte[] key, @Nullable StoredValue before) {}
+    private record ChangedKey(
+            int database, byte[] key, @Nullable StoredValue before) {}
 
     /** Receives keyspace events. */
     public interface EventSink {

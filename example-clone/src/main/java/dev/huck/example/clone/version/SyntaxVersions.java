@@ -102,12 +102,11 @@ final class SyntaxVersions {
 
     /** Finds the word {@code COUNT} after {@code AGGREGATE}, behind the keys, which may have those names too. */
     private static int aggregateCountIndex(Command command) {
-        int numkeys =
-                switch (command.name()) {
-                    case "zunion", "zinter" -> 0;
-                    case "zunionstore", "zinterstore" -> 1;
-                    default -> -1;
-                };
+        int numkeys = switch (command.name()) {
+            case "zunion", "zinter" -> 0;
+            case "zunionstore", "zinterstore" -> 1;
+            default -> -1;
+        };
         for (int at = numkeys + 3; numkeys >= 0 && at < command.count(); at++) {
             if (command.is(at - 1, "aggregate") && command.is(at, "count") && isBehindKeys(command, numkeys, at - 1)) {
                 return at;

@@ -100,9 +100,7 @@ class RedisDataFilesTest {
         write("a.9.incr.aof", commands("SELECT 1", "INCR nine"));
         write("a.10.incr.aof", commands("INCR ten"));
         write("a.11.incr.aof", "");
-        Path manifest = write(
-                "a.manifest",
-                """
+        Path manifest = write("a.manifest", """
                 # a comment
                 file a.8.incr.aof seq 8 type h
                 file a.9.incr.aof seq 9 type i startoffset 5

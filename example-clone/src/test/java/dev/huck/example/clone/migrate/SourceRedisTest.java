@@ -13,8 +13,7 @@ import org.junit.jupiter.api.Test;
 class SourceRedisTest {
     @Test
     void clusterViewHasTheMastersWithSlotsInTheOrderOfTheirSlots() {
-        String nodes =
-                """
+        String nodes = """
                 b ::1:3@4,name master - 0 0 2 connected 10-19 21-16383
                 a :1@2 myself,master - 0 0 1 connected 0-9 20%s
                 c h:5@6 slave b 0 0 2 connected

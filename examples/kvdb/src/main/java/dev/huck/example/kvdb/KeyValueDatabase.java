@@ -59,18 +59,29 @@ public final class KeyValueDatabase implements Machine, DiskState {
 
     private final CommandTable commands = CommandTable.builder()
             .group("kvdb")
-            .write("set", atLeast(2), this::set, spec -> spec.keys(1, 1, 1)
-                    .flags("denyoom")
-                    .help("Sets the value of a key.", "key", "value", "[EX seconds]")
-                    .check(command -> expiry(0, command)))
-            .write("del", atLeast(1), this::del, spec -> spec.keys(1, -1, 1)
-                    .flags("frees_memory")
-                    .help("Deletes keys, and returns how many existed.", "key [key ...]"))
+            .write(
+                    "set",
+                    atLeast(2),
+                    this::set,
+                    spec -> spec.keys(1, 1, 1)
+                            .flags("denyoom")
+                            .help("Sets the value of a key.", "key", "value", "[EX seconds]")
+                            .check(command -> expiry(0, command)))
+            .write(
+                    "del",
+                    atLeast(1),
+                    this::del,
+                    spec -> spec.keys(1, -1, 1)
+                            .flags("frees_memory")
+                            .help("Deletes keys, and returns how many existed.", "key [key ...]"))
             .read("get", arity(1), this::get, spec -> spec.keys(1, 1, 1).help("Returns the value of a key.", "key"))
             .read("keys", arity(1), this::keys, spec -> spec.help("Returns the matching keys, sorted.", "pattern"))
             .read("dbsize", arity(0), this::dbsize, spec -> spec.help("Returns the number of keys."))
-            .prepared("setrandquote", arity(1), KeyValueDatabase::chooseQuote, spec -> spec.keys(1, 1, 1)
-                    .help("Sets a key to a random quote.", "key"))
+            .prepared(
+                    "setrandquote",
+                    arity(1),
+                    KeyValueDatabase::chooseQuote,
+                    spec -> spec.keys(1, 1, 1).help("Sets a key to a random quote.", "key"))
             .build();
 
     @SuppressWarnings("NullAway.Init") // The node calls open before any method that uses the store.

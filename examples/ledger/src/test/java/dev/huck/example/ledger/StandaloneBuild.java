@@ -14,8 +14,7 @@ import org.springframework.util.FileSystemUtils;
 /** Builds the ledger outside the checkout, as a user would: with Spring Boot's parent pom and Huck's installed artifacts. */
 final class StandaloneBuild {
     /** Lets Maven copy dependencies from this computer's repository, except for snapshots such as Huck's own. */
-    private static final String SETTINGS =
-            """
+    private static final String SETTINGS = """
             <settings><profiles><profile>
               <id>near</id>
               <activation><activeByDefault>true</activeByDefault></activation>
@@ -66,10 +65,7 @@ final class StandaloneBuild {
         Path project = project("second", bootVersion);
         Path source = project.resolve("src/main/java/dev/huck/example/ledger/Ledger.java");
         replace(source, "public Posting pay(", "@Since(2) public Posting pay(");
-        replace(
-                source,
-                "return post(payment.from(), payment.to(), payment.amount());",
-                """
+        replace(source, "return post(payment.from(), payment.to(), payment.amount());", """
                 Posting posting = post(payment.from(), payment.to(), payment.amount());
                 if (CallContext.write().version() >= 2) {
                     post(payment.to(), "fees", 1);

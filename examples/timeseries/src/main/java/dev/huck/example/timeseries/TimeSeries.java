@@ -34,24 +34,36 @@ public class TimeSeries implements Machine {
 
     private final CommandTable commands = CommandTable.builder()
             .group("time series")
-            .write("write", atLeast(2), this::write, spec -> spec.keys(1, 1, 1)
-                    .flags("denyoom")
-                    .help("Adds points; without a time, one of now.", "series", "value [time [value time ...]]")
-                    .check(TimeSeries::checkPoints))
-            .read("query", atLeast(3), this::query, spec -> spec.keys(1, 1, 1)
-                    .help(
-                            "Returns the points of a period, and can wait for the first.",
-                            "series",
-                            "from",
-                            "to",
-                            "[COUNT points]",
-                            "[WAIT milliseconds]"))
-            .write("retain", arity(2), this::retain, spec -> spec.keys(1, 1, 1)
-                    .help("Sets how long points are kept. 0: forever.", "series", "seconds")
-                    .check(command -> {
-                        TimeSeriesArguments.series(command, 0);
-                        TimeSeriesArguments.seconds(command, 1);
-                    }))
+            .write(
+                    "write",
+                    atLeast(2),
+                    this::write,
+                    spec -> spec.keys(1, 1, 1)
+                            .flags("denyoom")
+                            .help("Adds points; without a time, one of now.", "series", "value [time [value time ...]]")
+                            .check(TimeSeries::checkPoints))
+            .read(
+                    "query",
+                    atLeast(3),
+                    this::query,
+                    spec -> spec.keys(1, 1, 1)
+                            .help(
+                                    "Returns the points of a period, and can wait for the first.",
+                                    "series",
+                                    "from",
+                                    "to",
+                                    "[COUNT points]",
+                                    "[WAIT milliseconds]"))
+            .write(
+                    "retain",
+                    arity(2),
+                    this::retain,
+                    spec -> spec.keys(1, 1, 1)
+                            .help("Sets how long points are kept. 0: forever.", "series", "seconds")
+                            .check(command -> {
+                                TimeSeriesArguments.series(command, 0);
+                                TimeSeriesArguments.seconds(command, 1);
+                            }))
             .read(
                     "stats",
                     arity(0, 1),

@@ -121,8 +121,11 @@ final class StateMachineComponents {
         dispatcher =
                 new ReplicationRequestDispatcher(shared.host(), pending, tickScheduler, state, proposer, inbox, self);
         long trackingBytes = env.memoryBudget(options.memoryBudgetBytes()) / 2;
-        keyTracker = new KeyTracker(state, this::push, shared.counters()::trackingLimit, () -> shared.counters()
-                .shareOf(trackingBytes));
+        keyTracker = new KeyTracker(
+                state,
+                this::push,
+                shared.counters()::trackingLimit,
+                () -> shared.counters().shareOf(trackingBytes));
         reads = new ReadExecutor(shared.host(), inbox, pending, state, proposer, times, tickScheduler, keyTracker);
         cacheWatchdog = new StaleCacheWatchdog(keyTracker, reads.staleness(), proposer, env::nanoTime, inbox);
         readBarrier = new ReadBarrier(env, thread, reads.staleness(), proposer, timeout);
@@ -153,8 +156,10 @@ final class StateMachineComponents {
                 new BlockedCommandWaker(state, writes, dispatcher.blockedClients()::unblock, subscriptions);
         ReplicaIdentity replica = env.replica();
         DivergenceStatus divergence = new DivergenceStatus(
-                self, replica == null ? Groups.DEFAULT : replica.group(), env::nanoTime, () -> proposer.state()
-                        .leader());
+                self,
+                replica == null ? Groups.DEFAULT : replica.group(),
+                env::nanoTime,
+                () -> proposer.state().leader());
         state.refuseClientsWith(divergence::refusal);
         shared.host().problems().add(NodeProblem.Kind.DIVERGED, divergence::describe);
         rebuilder = new StateMachineRebuilder(

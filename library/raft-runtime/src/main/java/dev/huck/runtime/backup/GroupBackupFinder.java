@@ -42,7 +42,8 @@ public final class GroupBackupFinder {
      * @param group the group's record in the backup; null if the backup is a single file, or the group's own archive
      * @param shards the number of shards that the backup's cluster had
      */
-    public record FoundBackup(RestoreSource source, @Nullable GroupRecord group, int shards) {}
+    public record FoundBackup(
+            RestoreSource source, @Nullable GroupRecord group, int shards) {}
 
     /**
      * @param folder the default group's archive, or a {@link BackupSet}

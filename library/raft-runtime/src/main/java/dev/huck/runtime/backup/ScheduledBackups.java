@@ -245,10 +245,11 @@ public final class ScheduledBackups implements Backups {
             LockSupport.parkNanos(PERIOD_NANOS / 10);
         }
         long cluster = admin.status().clusterId();
-        CurrentHistory current =
-                new CurrentHistory(root, cluster, admin.status().storeId(), () -> admin.status()
-                        .leader()
-                        .isPresent());
+        CurrentHistory current = new CurrentHistory(
+                root,
+                cluster,
+                admin.status().storeId(),
+                () -> admin.status().leader().isPresent());
         history = current;
         long recordedAt = System.nanoTime() - PERIOD_NANOS;
         long prunedAt = System.nanoTime();

@@ -63,8 +63,9 @@ final class SplitCommandCut {
             }
         }
         shards.forEach((shard, found) -> {
-            found.parts().forEach(part -> commands.computeIfAbsent(part.tag().command(), id -> new ArrayList<>())
-                    .add(part));
+            found.parts()
+                    .forEach(part -> commands.computeIfAbsent(part.tag().command(), id -> new ArrayList<>())
+                            .add(part));
             kept.put(
                     shard,
                     found.parts().stream().filter(this::isKept).collect(Collectors.toCollection(ArrayDeque::new)));

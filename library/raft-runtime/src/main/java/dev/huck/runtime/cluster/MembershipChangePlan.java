@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param next the configuration to append, without a log index yet; the current configuration if there is nothing to do
  * @param refused why the change is refused; null if it is accepted
  */
-public record MembershipChangePlan(Configuration next, @Nullable RejectionReason refused) {
+public record MembershipChangePlan(
+        Configuration next, @Nullable RejectionReason refused) {
 
     /** Computes the plan for a change, without checking whether the current configuration is committed or joint. */
     public static MembershipChangePlan of(Configuration current, ConfigurationChange change) {

@@ -1,6 +1,5 @@
 package dev.huck.runtime.comparison;
 
-import org.jspecify.annotations.Nullable;
 import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.runtime.coverage.CoverageMark;
@@ -14,6 +13,7 @@ import dev.huck.runtime.machine.WriteExecutor;
 import dev.huck.runtime.program.IncompatibleProgramException;
 import java.io.IOException;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**

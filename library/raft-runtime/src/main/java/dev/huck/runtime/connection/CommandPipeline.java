@@ -186,8 +186,9 @@ final class CommandPipeline {
     /** Stops reading from the connection and answering its commands for the given time. */
     void pause(long nanos) {
         backpressure.suspendReading();
-        enqueueMandatory(
-                QueuedLocalCommand.deferred(replies, () -> runner.delay(nanos).thenApply(done -> {
+        enqueueMandatory(QueuedLocalCommand.deferred(
+                replies,
+                () -> runner.delay(nanos).thenApply(done -> {
                     backpressure.resumeReading();
                     return reply -> {};
                 })));

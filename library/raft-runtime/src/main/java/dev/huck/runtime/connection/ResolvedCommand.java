@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  * @param refusal the error if the client may not run the command; otherwise null
  */
 public record ResolvedCommand(
-        Command command, CommandLookup lookup, @Nullable CommandSpec spec, @Nullable String refusal) {
+        Command command,
+        CommandLookup lookup,
+        @Nullable CommandSpec spec,
+        @Nullable String refusal) {
     /** Returns the same result for a command with the same name and keys. */
     public ResolvedCommand withCommand(Command other) {
         return new ResolvedCommand(other, lookup, spec, refusal);

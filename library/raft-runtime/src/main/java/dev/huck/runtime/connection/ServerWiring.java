@@ -85,8 +85,14 @@ public final class ServerWiring implements ConnectedClients {
                 env::wallNanos,
                 group);
         StateMachineRunner.Dependencies shared = new StateMachineRunner.Dependencies(
-                host, engine, snapshots, counters, users, own, pubSub, command -> commands.lookUp(command)
-                        .spec());
+                host,
+                engine,
+                snapshots,
+                counters,
+                users,
+                own,
+                pubSub,
+                command -> commands.lookUp(command).spec());
         this.runner = new StateMachineRunner(state, shared, this);
         if (inherited == null) {
             own.trackFreshness(new UserFreshnessTracker(engine.cluster(), runner, users, options));

@@ -13,7 +13,12 @@ import org.jspecify.annotations.Nullable;
  * @param others the store ids of the members whose digests differ from this node's digest
  * @param part the first part in which the checksums of the states differ; null if the results of writes differ
  */
-public record StateDivergence(long index, boolean exact, long outlier, Set<Long> others, @Nullable String part) {
+public record StateDivergence(
+        long index,
+        boolean exact,
+        long outlier,
+        Set<Long> others,
+        @Nullable String part) {
     /** Describes a difference in the results of writes. */
     public StateDivergence(long index, boolean exact, long outlier, Set<Long> others) {
         this(index, exact, outlier, others, null);

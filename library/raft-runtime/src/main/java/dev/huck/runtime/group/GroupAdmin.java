@@ -62,17 +62,20 @@ final class GroupAdmin {
     }
 
     CompletionStage<Void> create(String name, String kind, int replicas) {
-        return create(name, kind, current -> responding().thenApply(responding -> {
-            List<String> candidates = responding.stream()
-                    .filter(id -> !current.drained().contains(id))
-                    .toList();
-            if (replicas < 1 || replicas > candidates.size()) {
-                throw rejected("ERR a group can have 1 to " + candidates.size()
-                        + " replicas, one on each node that responds and is not drained");
-            }
-            return DirectoryCommands.create(
-                    name, kind, replicas, false, node.engine().maxReplicasPerNode(), candidates);
-        }));
+        return create(
+                name,
+                kind,
+                current -> responding().thenApply(responding -> {
+                    List<String> candidates = responding.stream()
+                            .filter(id -> !current.drained().contains(id))
+                            .toList();
+                    if (replicas < 1 || replicas > candidates.size()) {
+                        throw rejected("ERR a group can have 1 to " + candidates.size()
+                                + " replicas, one on each node that responds and is not drained");
+                    }
+                    return DirectoryCommands.create(
+                            name, kind, replicas, false, node.engine().maxReplicasPerNode(), candidates);
+                }));
     }
 
     CompletionStage<Void> create(String name, String kind, List<String> nodes) {
@@ -337,8 +340,9 @@ final class GroupAdmin {
         CompletableFuture<Void> result = new CompletableFuture<>();
         unfinished.add(result);
         directory
-                .onThread(directory.read().thenCompose(current -> change.apply(current)
-                        .thenApply(done -> true)))
+                .onThread(directory
+                        .read()
+                        .thenCompose(current -> change.apply(current).thenApply(done -> true)))
                 .whenComplete((done, failure) -> {
                     unfinished.remove(result);
                     if (failure == null) {

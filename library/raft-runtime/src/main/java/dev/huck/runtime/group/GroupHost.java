@@ -343,8 +343,10 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
     public void onUsersChanged() {
         GroupRuntime running = runtime;
         if (running != null) {
-            running.registry.all().forEach(replica -> replica.runner()
-                    .execute(replica.context().connections()::recheckPermissions));
+            running.registry
+                    .all()
+                    .forEach(replica ->
+                            replica.runner().execute(replica.context().connections()::recheckPermissions));
         }
     }
 

@@ -193,16 +193,15 @@ final class LocalReplica {
             setServing(false);
             return;
         }
-        Command report =
-                switch (replica.state()) {
-                    case NEW ->
-                        record.isFounder(replica) && status.clusterId() == 0
-                                ? null
-                                : DirectoryCommands.claim(record, replica, status.storeId(), status.clusterId());
-                    case CLAIMED, VOTER -> isClaimed ? null : DirectoryCommands.lost(record, replica);
-                    case LOST -> isClaimed ? DirectoryCommands.claim(record, replica, status.storeId(), 0) : null;
-                    case LEAVING -> null;
-                };
+        Command report = switch (replica.state()) {
+            case NEW ->
+                record.isFounder(replica) && status.clusterId() == 0
+                        ? null
+                        : DirectoryCommands.claim(record, replica, status.storeId(), status.clusterId());
+            case CLAIMED, VOTER -> isClaimed ? null : DirectoryCommands.lost(record, replica);
+            case LOST -> isClaimed ? DirectoryCommands.claim(record, replica, status.storeId(), 0) : null;
+            case LEAVING -> null;
+        };
         if (report != null && claim.isIdle()) {
             claim.start(directory.write(report));
         }

@@ -100,8 +100,9 @@ public final class HealthCommands {
                     && health.nodes().stream().noneMatch(node -> node.id().equals(named.get(0)));
             Function<ClusterHealth, Optional<String>> check =
                     status -> isZone ? status.objectionToStoppingZone(named.get(1)) : status.objectionToStopping(nodes);
-            Optional<String> objection = check.apply(visible(health, user)).or(() -> check.apply(health)
-                    .map(hidden -> "groups that this user may not see would have no majority"));
+            Optional<String> objection = check.apply(visible(health, user))
+                    .or(() -> check.apply(health)
+                            .map(hidden -> "groups that this user may not see would have no majority"));
             objection.ifPresentOrElse(reason -> reply.error("UNSAFE " + reason), reply::ok);
         });
     }

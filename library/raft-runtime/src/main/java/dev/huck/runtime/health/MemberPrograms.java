@@ -78,8 +78,9 @@ final class MemberPrograms {
     /** Returns, for each kind, the newest version that any group of that kind uses. */
     Map<String, Integer> versionsInUse() {
         Map<String, Integer> inUse = new TreeMap<>();
-        programs.values().forEach(program -> program.kinds()
-                .forEach((name, kind) -> inUse.merge(name, kind.inUse(), Math::max)));
+        programs.values()
+                .forEach(
+                        program -> program.kinds().forEach((name, kind) -> inUse.merge(name, kind.inUse(), Math::max)));
         return inUse;
     }
 

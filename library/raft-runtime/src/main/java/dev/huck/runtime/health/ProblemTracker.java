@@ -61,8 +61,9 @@ final class ProblemTracker {
     private void updateZones(ClusterHealth health, BiConsumer<ProblemEvent.Type, String> events) {
         Map<String, List<NodeHealth>> zones = new TreeMap<>();
         for (NodeHealth node : health.nodes()) {
-            node.zone().ifPresent(zone -> zones.computeIfAbsent(zone, name -> new ArrayList<>())
-                    .add(node));
+            node.zone()
+                    .ifPresent(zone -> zones.computeIfAbsent(zone, name -> new ArrayList<>())
+                            .add(node));
         }
         zonesDown.retainAll(zones.keySet());
         zones.forEach((zone, nodes) -> {

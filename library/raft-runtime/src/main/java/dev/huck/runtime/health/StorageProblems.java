@@ -60,11 +60,14 @@ public final class StorageProblems {
                             ? "Node " + self + " belongs to a restored cluster, which waits: it runs no leader task and"
                                     + " writes no backup. If this cluster replaces the old one, send RAFT RELEASE."
                             : null);
-            problems.add(Kind.BACKUPS, self -> backups.get()
-                    .filter(check -> !check.passed())
-                    .map(check -> "The backups of node " + self + " fail (" + check.detail()
-                            + "), so recent writes may not be restorable: check the folder that --backup-dir names.")
-                    .orElse(null));
+            problems.add(
+                    Kind.BACKUPS,
+                    self -> backups.get()
+                            .filter(check -> !check.passed())
+                            .map(
+                                    check -> "The backups of node " + self + " fail (" + check.detail()
+                                            + "), so recent writes may not be restorable: check the folder that --backup-dir names.")
+                            .orElse(null));
         }
         // One group may be on a slow disk of its own, among many fast ones.
         addSlowSyncs(host, host.metrics()::syncs, "the log of " + group);
@@ -94,10 +97,13 @@ public final class StorageProblems {
                             + ", because the program's version is not in"
                             + " use yet: upgrade all nodes, and raise a held version.";
         });
-        problems.add(Kind.LARGE_STATE, self -> runner.outgrownField()
-                .map(field -> "On node " + self + ", the field " + field + " of " + group
-                        + " is so large that snapshots" + " need much heap, and make commands wait: make it a Table.")
-                .orElse(null));
+        problems.add(
+                Kind.LARGE_STATE,
+                self -> runner.outgrownField()
+                        .map(field -> "On node " + self + ", the field " + field + " of " + group
+                                + " is so large that snapshots"
+                                + " need much heap, and make commands wait: make it a Table.")
+                        .orElse(null));
         problems.add(Kind.SNAPSHOTS, self -> {
             String failure = runner.persistence().snapshots().lastFailure();
             return failure == null

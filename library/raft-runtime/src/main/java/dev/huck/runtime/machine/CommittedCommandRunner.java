@@ -46,8 +46,12 @@ public final class CommittedCommandRunner {
         PendingSignals signals =
                 new PendingSignals(topic -> state.blockedCommands().isAwaited(topic));
         return new AppliedWriteContext(
-                subscribers, state::subscriberCounts, permissions, signals, messages, () -> state.clients()
-                        .feed());
+                subscribers,
+                state::subscriberCounts,
+                permissions,
+                signals,
+                messages,
+                () -> state.clients().feed());
     }
 
     /** Returns the reply writer for commands whose client is not connected to this node. */

@@ -31,7 +31,8 @@ public final class ExecutionObserver {
     private Predicate<String> mayBeAudited = name -> false;
 
     /** @param database negative for the database of the client's connection */
-    private record AuditedCommand(RedactedCommand command, int database, @Nullable String error) {}
+    private record AuditedCommand(
+            RedactedCommand command, int database, @Nullable String error) {}
 
     /** The nested commands of the current run that need an audit line. */
     private final Set<AuditedCommand> audited = new LinkedHashSet<>();

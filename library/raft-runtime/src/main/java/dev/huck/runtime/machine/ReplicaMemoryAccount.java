@@ -79,8 +79,9 @@ final class ReplicaMemoryAccount implements MemoryAccounts.Replica {
             userBytes = users.bytes();
         }
         sizes.put("users", userBytes);
-        account().ifPresent(account -> account.memoryByKind()
-                .forEach((kind, bytes) -> sizes.merge(kind, bytes, Long::sum)));
+        account()
+                .ifPresent(account ->
+                        account.memoryByKind().forEach((kind, bytes) -> sizes.merge(kind, bytes, Long::sum)));
         sizes.values().removeIf(bytes -> bytes == 0);
         boolean hasOtherSnapshotSize =
                 !Objects.equals(sizes.get(MemoryAccount.SNAPSHOT), memoryByKind.get(MemoryAccount.SNAPSHOT));

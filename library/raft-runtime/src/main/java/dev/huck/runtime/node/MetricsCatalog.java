@@ -198,8 +198,10 @@ final class MetricsCatalog {
                 Runtime runtime = Runtime.getRuntime();
                 return runtime.totalMemory() - runtime.freeMemory();
             }),
-            gauge("heap_max_bytes", "The maximum size of the Java heap.", now -> Runtime.getRuntime()
-                    .maxMemory()),
+            gauge(
+                    "heap_max_bytes",
+                    "The maximum size of the Java heap.",
+                    now -> Runtime.getRuntime().maxMemory()),
             new MetricDefinition(
                     "heap_live_bytes",
                     Metric.Type.GAUGE,

@@ -89,8 +89,8 @@ public final class ClientRequestProcessor {
 
     /** @param local the requests of this node's own clients, by their ordinal in the entry */
     @SuppressWarnings("ArrayRecordComponent") // contexts are never compared
-    private record Writes(List<ClientRequest> requests, @Nullable ClientRequest[] local, long since)
-            implements RequestContext {}
+    private record Writes(
+            List<ClientRequest> requests, @Nullable ClientRequest[] local, long since) implements RequestContext {}
 
     @SuppressWarnings("this-escape") // no component calls back before the event loop runs
     public ClientRequestProcessor(

@@ -169,9 +169,10 @@ public final class ClientSubscriptions implements SubscriptionRegistry.Subscribe
 
     /** Whether the user is permitted to receive all subscribed channels and patterns. */
     public boolean isPermittedFor(ConnectionPrincipal principal) {
-        return names.entrySet().stream().allMatch(each -> each.getValue().stream()
-                .allMatch(name -> principal.maySubscribe(
-                        SubscriptionRegistry.bytes(name), each.getKey() == SubscriptionType.PATTERN)));
+        return names.entrySet().stream()
+                .allMatch(each -> each.getValue().stream()
+                        .allMatch(name -> principal.maySubscribe(
+                                SubscriptionRegistry.bytes(name), each.getKey() == SubscriptionType.PATTERN)));
     }
 
     /** Returns the numbers of subscriptions. Thread-safe. */

@@ -143,8 +143,9 @@ public final class ConfigCommands {
         for (int i = 1; i < command.count(); i++) {
             patterns.add(new Glob(command.bytes(i), true));
         }
-        all.keySet().removeIf(name -> patterns.stream()
-                .noneMatch(pattern -> pattern.matches(name.getBytes(StandardCharsets.US_ASCII))));
+        all.keySet()
+                .removeIf(name -> patterns.stream()
+                        .noneMatch(pattern -> pattern.matches(name.getBytes(StandardCharsets.US_ASCII))));
         reply.value(all);
     }
 

@@ -214,9 +214,11 @@ public final class InfoCommand {
         }
         sections.put("Keyspace", new LinkedHashMap<>());
         try {
-            client.context().machine().info().forEach((title, lines) -> sections.computeIfAbsent(
-                            title, none -> new LinkedHashMap<>())
-                    .putAll(lines));
+            client.context()
+                    .machine()
+                    .info()
+                    .forEach((title, lines) -> sections.computeIfAbsent(title, none -> new LinkedHashMap<>())
+                            .putAll(lines));
         } catch (Throwable e) {
             LOG.error("the machine's part of INFO failed", e);
         }

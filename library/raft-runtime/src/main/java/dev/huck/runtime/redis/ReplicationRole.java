@@ -13,7 +13,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param master the master of a replica; null if it is unknown
  */
-record ReplicationRole(boolean isMaster, List<TopologyNode> replicas, @Nullable TopologyNode master, boolean isLinkUp) {
+record ReplicationRole(
+        boolean isMaster,
+        List<TopologyNode> replicas,
+        @Nullable TopologyNode master,
+        boolean isLinkUp) {
     static ReplicationRole masterOf(List<TopologyNode> replicas) {
         return new ReplicationRole(true, replicas, null, false);
     }

@@ -98,8 +98,9 @@ public final class WaitAofCommand {
             for (MemberInfo member : cluster.status().members()) {
                 long id = member.storeId();
                 if (!synced.contains(id) && asked.add(id)) {
-                    cluster.syncedIndex(member).whenComplete((reported, failure) -> client.runner()
-                            .execute(() -> onReport(id, reported, failure)));
+                    cluster.syncedIndex(member)
+                            .whenComplete((reported, failure) ->
+                                    client.runner().execute(() -> onReport(id, reported, failure)));
                 }
             }
             client.runner().schedule(POLL_INTERVAL_NANOS, () -> {

@@ -14,7 +14,11 @@ import org.jspecify.annotations.Nullable;
  * @param whenSent the task of {@link Type#DELIVERY_CHECK}; otherwise it does nothing
  * @param writer writes the output in the place of the bytes, on the client's own node; otherwise null
  */
-public record RecordedOutput(Type type, byte[] bytes, Runnable whenSent, @Nullable Consumer<ClientConnection> writer) {
+public record RecordedOutput(
+        Type type,
+        byte[] bytes,
+        Runnable whenSent,
+        @Nullable Consumer<ClientConnection> writer) {
     private static final byte[] NO_BYTES = {};
 
     /** The answer to a command without a reply. */

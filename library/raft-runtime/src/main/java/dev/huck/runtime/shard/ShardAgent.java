@@ -69,8 +69,10 @@ public final class ShardAgent {
         replica.context().pubSub().showScriptsTo(home.context().pubSub());
         Runnable unshare = replica.context()
                 .counters()
-                .shareWith(home.context().counters(), limit -> share(limit, shard), () -> replica.runner()
-                        .execute(() -> {}));
+                .shareWith(
+                        home.context().counters(),
+                        limit -> share(limit, shard),
+                        () -> replica.runner().execute(() -> {}));
         replica.runner()
                 .execute(() -> replica.context().pubSub().subscriptions().onPublished(messages::onPublished));
         stopped.whenComplete((done, failure) -> {

@@ -90,8 +90,9 @@ public final class GroupedDirectory implements NodeDirectory {
                                     .collect(Collectors.joining(", ")),
                     null);
         }
-        return opened.computeIfAbsent(matches.get(0), label -> Objects.requireNonNull(groups.get(label))
-                .get());
+        return opened.computeIfAbsent(
+                matches.get(0),
+                label -> Objects.requireNonNull(groups.get(label)).get());
     }
 
     @Override

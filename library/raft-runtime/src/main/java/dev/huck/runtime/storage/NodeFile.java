@@ -156,7 +156,10 @@ public final class NodeFile implements AutoCloseable {
      * @param hasGroups see {@link NodeFile#hasGroups}
      */
     public record NodeRecordCopies(
-            @Nullable NodeRecord first, @Nullable NodeRecord second, @Nullable NodeRecord newest, boolean hasGroups) {}
+            @Nullable NodeRecord first,
+            @Nullable NodeRecord second,
+            @Nullable NodeRecord newest,
+            boolean hasGroups) {}
 
     /**
      * Reads both copies of the node record and changes neither.

@@ -18,8 +18,7 @@ public final class ReplicaFile {
     private static final String NAME = "replica";
     private static final String TEMPORARY = "replica.tmp";
     private static final int MAX_BYTES = 1 << 10;
-    private static final Pattern CONTENT = Pattern.compile(
-            """
+    private static final Pattern CONTENT = Pattern.compile("""
             group ([\\w-]+)
             id (\\d{1,18})
             kind ([\\w-]+)

@@ -31,7 +31,8 @@ public final class ConnectionPrincipal {
      * @param error null on success
      * @param delayNanos by how much the reply must be delayed
      */
-    public record LoginResult(ConnectionPrincipal principal, @Nullable String error, long delayNanos) {}
+    public record LoginResult(
+            ConnectionPrincipal principal, @Nullable String error, long delayNanos) {}
 
     /** What follows from the login and one table of users. */
     private record Rights(AclUserTable table, @Nullable AclUser user, boolean isAuthenticated, boolean areUnlimited) {}

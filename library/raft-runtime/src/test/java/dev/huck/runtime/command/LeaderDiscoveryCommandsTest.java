@@ -78,12 +78,10 @@ final class LeaderDiscoveryCommandsTest {
     @Test
     void clusterNodesListsSlotsOnlyForTheMaster() {
         shell.loop.silent.add(2L);
-        assertEquals(
-                """
+        assertEquals("""
                 $ONE 127.0.0.1:7481@7481 myself,master - 0 0 3 connected 0-16383
                 TWO 127.0.0.1:7482@7482 slave,fail? ONE 0 0 3 disconnected
-                """,
-                answer("CLUSTER NODES"));
+                """, answer("CLUSTER NODES"));
     }
 
     @Test

@@ -117,9 +117,7 @@ class DirectoryLockTest {
     /** Lets another process try to take a node's exclusive lock; returns 1 if it succeeds, else 0. */
     private int tryLock() throws IOException {
         Path source = folder.resolveSibling(folder.getFileName() + "-Other.java");
-        Files.writeString(
-                source,
-                """
+        Files.writeString(source, """
                 import java.nio.channels.FileChannel;
                 import java.nio.file.Path;
                 import java.nio.file.StandardOpenOption;

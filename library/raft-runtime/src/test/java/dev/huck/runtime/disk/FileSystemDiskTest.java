@@ -265,9 +265,7 @@ class FileSystemDiskTest {
     private Process holder() throws IOException {
         Files.createDirectories(directory);
         Path source = folder.resolve("Holder.java");
-        Files.writeString(
-                source,
-                """
+        Files.writeString(source, """
                 import java.nio.ByteBuffer;
                 import java.nio.channels.FileChannel;
                 import java.nio.file.Path;

@@ -398,8 +398,11 @@ class ShardedWriteCostTest {
     private static final class SetMachine implements Machine, Sharding {
         private final CommandTable commands = CommandTable.builder()
                 .write("set", Arity.arity(2), (context, command, reply) -> reply.ok(), spec -> spec.keys(1, 1, 1))
-                .write("bset", Arity.arity(2), (context, command, reply) -> reply.ok(), spec -> spec.keys(1, 1, 1)
-                        .flags("blocking"))
+                .write(
+                        "bset",
+                        Arity.arity(2),
+                        (context, command, reply) -> reply.ok(),
+                        spec -> spec.keys(1, 1, 1).flags("blocking"))
                 .build();
 
         @Override

@@ -53,8 +53,8 @@ class TaskQueueThreadTest {
         for (int sender = 0; sender < senders; sender++) {
             List<Integer> mine = new ArrayList<>();
             seen.add(mine);
-            threads.add(
-                    new Thread(() -> IntStream.range(0, each).forEach(i -> eventThread.execute(() -> mine.add(i)))));
+            threads.add(new Thread(
+                    () -> IntStream.range(0, each).forEach(i -> eventThread.execute(() -> mine.add(i)))));
         }
         threads.forEach(Thread::start);
         for (Thread thread : threads) {

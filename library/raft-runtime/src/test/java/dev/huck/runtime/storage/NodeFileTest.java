@@ -181,8 +181,8 @@ class NodeFileTest {
     }
 
     private static <T> T proxy(Class<T> type, T real, ResultInterceptor change) {
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
                     method.setAccessible(true);
                     return change.of(method.getName(), method.invoke(real, arguments));
                 }));

@@ -44,8 +44,11 @@ final class RatisClockMessenger implements ClockPoller.Cluster {
     /** Polls until the node's threads are closed. */
     void start() {
         thread.execute(poller::start);
-        host.problems().add(new ClockProblems(host.clock(), host.environment()::nanoTime, () -> agreed.configuration()
-                .protocol()));
+        host.problems()
+                .add(new ClockProblems(
+                        host.clock(),
+                        host.environment()::nanoTime,
+                        () -> agreed.configuration().protocol()));
     }
 
     /** Returns this node's answer to a request. Thread-safe. */

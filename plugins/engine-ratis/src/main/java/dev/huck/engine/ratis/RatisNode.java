@@ -450,10 +450,12 @@ final class RatisNode extends AbstractNode {
         } catch (IOException e) {
             LOG.debug("no other node has taken over", e);
         }
-        status().leader().filter(leader -> !leader.equals(address())).ifPresent(leader -> host().transport()
-                .moveClients(leader, CLIENT_MOVE_TIMEOUT)
-                .toCompletableFuture()
-                .join());
+        status().leader()
+                .filter(leader -> !leader.equals(address()))
+                .ifPresent(leader -> host().transport()
+                        .moveClients(leader, CLIENT_MOVE_TIMEOUT)
+                        .toCompletableFuture()
+                        .join());
         host().transport().stopClients();
         long end = System.nanoTime() + options.electionTimeoutMax().toNanos();
         while ((!replication.isIdle() || !machine.activity().isIdle() || hasUnappliedEntries())

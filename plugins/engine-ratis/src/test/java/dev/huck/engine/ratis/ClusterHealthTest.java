@@ -54,8 +54,10 @@ class ClusterHealthTest {
         assertEquals("OK", ask("RAFT CANSTOP"));
         assertContains("UNSAFE these groups would have no majority without z: shard-0 (has one", ask("RAFT CANSTOP z"));
         assertContains("cluster_state:ok", ask("CLUSTER INFO"));
-        Await.until("the move's event", () -> events(GroupEvent.Type.MOVED).stream()
-                .anyMatch(event -> event.matches("Moved shard-0 from x.* to z")));
+        Await.until(
+                "the move's event",
+                () -> events(GroupEvent.Type.MOVED).stream()
+                        .anyMatch(event -> event.matches("Moved shard-0 from x.* to z")));
 
         kill("z");
         ClusterHealth health = health();

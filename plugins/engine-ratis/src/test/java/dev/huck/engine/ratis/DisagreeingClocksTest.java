@@ -168,8 +168,9 @@ class DisagreeingClocksTest {
                     .electionTimeoutMax(Duration.ofSeconds(2));
             options.add((number == 0 ? each : each.join(nodes.get(0).address())).build());
             nodes.add(Node.open(options.get(number), machine));
-            Await.until("all nodes vote", () -> nodes.stream()
-                    .allMatch(node -> RatisTestNodes.voters(node) == nodes.size()));
+            Await.until(
+                    "all nodes vote",
+                    () -> nodes.stream().allMatch(node -> RatisTestNodes.voters(node) == nodes.size()));
             ask("barrier");
         }
     }

@@ -141,10 +141,12 @@ class InterruptedChangeTest {
                     () -> RatisTestNodes.members(node).size() == nodes.size()
                             && voters(node) == Math.min(voters, nodes.size()));
         }
-        return Await.value("a leader", () -> nodes.stream()
-                .filter(node -> node.status().role() == Role.LEADER)
-                .findAny()
-                .orElse(null));
+        return Await.value(
+                "a leader",
+                () -> nodes.stream()
+                        .filter(node -> node.status().role() == Role.LEADER)
+                        .findAny()
+                        .orElse(null));
     }
 
     /** Fails all appends to some nodes, beginning with the first append that has a matching configuration. */

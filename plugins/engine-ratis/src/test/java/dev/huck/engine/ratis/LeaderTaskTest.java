@@ -68,7 +68,8 @@ class LeaderTaskTest {
 
         static Machine machine() {
             return Machines.json(
-                    new Counter(), commands -> commands.write("add", (state, context, command) -> ++state.count)
+                    new Counter(),
+                    commands -> commands.write("add", (state, context, command) -> ++state.count)
                             .read("count", (state, context, command) -> state.count)
                             .write("term", (state, context, command) -> context.term())
                             .prepared("prepare", (caller, command) -> Command.of("add")));

@@ -66,8 +66,10 @@ final class LedgerCluster implements AutoCloseable {
     void open(int node, ClassLoader program, Consumer<Options.Builder> more) {
         stop(node);
         try {
-            nodes.open(node, Programs.factory(program, "Ledger"), more.andThen(each -> each.forward(false)
-                    .clock(clock)));
+            nodes.open(
+                    node,
+                    Programs.factory(program, "Ledger"),
+                    more.andThen(each -> each.forward(false).clock(clock)));
         } catch (HuckException.StartFailed e) {
             throw new Alarm(true, e.getMessage());
         }

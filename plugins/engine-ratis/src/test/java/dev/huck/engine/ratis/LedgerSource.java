@@ -29,8 +29,7 @@ record LedgerSource(Change change, String description, String text) {
     }
 
     /** The state takes its timers and its version from functions, so that it also runs without Huck, as the test's model. */
-    private static final String FRAME =
-            """
+    private static final String FRAME = """
             import dev.huck.json.*;
             import dev.huck.raft.api.*;
             import java.time.Duration;
@@ -75,8 +74,7 @@ record LedgerSource(Change change, String description, String text) {
             }
             """;
 
-    private static final String WRITES =
-            """
+    private static final String WRITES = """
             public void deposit(int account, int amount) { steps++;
                 long fee = amount > 50 ? 3 : 1;
                 add(account, amount - fee);

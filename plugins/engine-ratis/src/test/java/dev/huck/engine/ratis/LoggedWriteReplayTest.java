@@ -97,8 +97,9 @@ class LoggedWriteReplayTest {
 
     /** Has retired "add" in favour of "plus". */
     private static Machine retiring() {
-        return new Counter(BOTH, (counter, table) -> table.retired("add", arity(1), counter::add)
-                .write("plus", arity(1), counter::add));
+        return new Counter(
+                BOTH,
+                (counter, table) -> table.retired("add", arity(1), counter::add).write("plus", arity(1), counter::add));
     }
 
     @Nested

@@ -28,8 +28,7 @@ record MistakenBank(Mistake mistake, boolean hasTable, String text) {
         }
     }
 
-    private static final String FRAME =
-            """
+    private static final String FRAME = """
             import com.fasterxml.jackson.annotation.JsonIgnore;
             import dev.huck.json.*;
             import dev.huck.raft.api.*;
@@ -72,8 +71,7 @@ record MistakenBank(Mistake mistake, boolean hasTable, String text) {
             }
             """;
 
-    private static final String HASH_SET =
-            """
+    private static final String HASH_SET = """
             private Set<String> seen = new TreeSet<>();
             private String firstOfHashSet(String added) {
                 seen = seen.isEmpty() ? new HashSet<>() : seen;
@@ -85,18 +83,16 @@ record MistakenBank(Mistake mistake, boolean hasTable, String text) {
         List<String> statements = new ArrayList<>(List.of(
                 "balances.merge(from, (long) -amount, Long::sum);", "balances.merge(to, (long) amount, Long::sum);"));
         statements.add(random.nextInt(3), mistake.statement);
-        String members =
-                switch (mistake) {
-                    case TRANSIENT_INDEX -> "private final transient List<String> payers = new ArrayList<>();";
-                    case HASH_ORDER -> HASH_SET;
-                    default -> "";
-                };
-        String balance =
-                switch (mistake) {
-                    case CHANGING_READ -> "balances.computeIfAbsent(account, any -> 0L)";
-                    case TRANSIENT_INDEX -> "payers.indexOf(account)";
-                    default -> "balances.getOrDefault(account, 0L)";
-                };
+        String members = switch (mistake) {
+            case TRANSIENT_INDEX -> "private final transient List<String> payers = new ArrayList<>();";
+            case HASH_ORDER -> HASH_SET;
+            default -> "";
+        };
+        String balance = switch (mistake) {
+            case CHANGING_READ -> "balances.computeIfAbsent(account, any -> 0L)";
+            case TRANSIENT_INDEX -> "payers.indexOf(account)";
+            default -> "balances.getOrDefault(account, 0L)";
+        };
         return new MistakenBank(
                 mistake,
                 hasTable,

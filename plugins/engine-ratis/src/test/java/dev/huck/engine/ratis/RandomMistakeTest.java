@@ -1,9 +1,7 @@
 package dev.huck.engine.ratis;
 
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import dev.huck.raft.api.SchemaAware;
-import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +11,7 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Result;
+import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,6 +24,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -61,14 +61,17 @@ class RandomMistakeTest {
 
     @Test
     void fingerprintChangesWithTheCodeOfAWriteButNotWithLinesOrReads() throws IOException {
-        String text = MistakenBank.with(Mistake.NULL_POINTER, false, new Random(0)).text();
+        String text =
+                MistakenBank.with(Mistake.NULL_POINTER, false, new Random(0)).text();
         long original = fingerprintOf(text);
         assertEquals(original, fingerprintOf("// A comment.\n" + text.replace("(account, 0L)", "(account, 1L)")));
         assertNotEquals(original, fingerprintOf(text.replace("== 13", "== 14")));
     }
 
     private long fingerprintOf(String text) throws IOException {
-        return SchemaAware.of(Programs.factory(Programs.compile(folder, "Bank", text), "Bank").get()).codeFingerprint();
+        return SchemaAware.of(Programs.factory(Programs.compile(folder, "Bank", text), "Bank")
+                        .get())
+                .codeFingerprint();
     }
 
     @SuppressWarnings("EnumOrdinal") // any order of the constants will do

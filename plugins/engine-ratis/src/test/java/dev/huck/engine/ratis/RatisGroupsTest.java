@@ -254,8 +254,9 @@ class RatisGroupsTest {
 
         restart("c");
         eventually("a new replica", () -> Files.notExists(lost));
-        eventually("its promotion", () -> node("c").groups().list().stream()
-                .allMatch(group -> group.state() == GroupInfo.State.READY));
+        eventually(
+                "its promotion",
+                () -> node("c").groups().list().stream().allMatch(group -> group.state() == GroupInfo.State.READY));
         kill("a");
         assertEquals(2, ask("c", "orders", "incr"));
 
@@ -345,8 +346,11 @@ class RatisGroupsTest {
         assertEquals(2, ask("a", "heap", "add"));
         assertEquals(2, ask("a", "disk", "incr"));
         start("c", true);
-        eventually("a second replica", () -> node("a").groups().list().stream()
-                .anyMatch(group -> group.name().equals("heap") && group.voters().equals(List.of("a", "c"))));
+        eventually(
+                "a second replica",
+                () -> node("a").groups().list().stream()
+                        .anyMatch(group ->
+                                group.name().equals("heap") && group.voters().equals(List.of("a", "c"))));
         await(node("a").groups().place("heap", List.of("c")));
         assertEquals(2, ask("c", "heap", "count"));
     }

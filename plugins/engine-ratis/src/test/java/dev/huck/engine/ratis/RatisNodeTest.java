@@ -57,7 +57,8 @@ class RatisNodeTest {
 
         static Machine machine() {
             return Machines.json(
-                    new CounterState(), commands -> commands.write("add", (state, context, command) -> ++state.count)
+                    new CounterState(),
+                    commands -> commands.write("add", (state, context, command) -> ++state.count)
                             .read("count", (state, context, command) -> state.count));
         }
     }
@@ -132,7 +133,8 @@ class RatisNodeTest {
     @Tag("long")
     void commandThatThrowsAnErrorIsDroppedOnBothNodes() throws Exception {
         Supplier<Machine> machines = () -> Machines.json(
-                new CounterState(), commands -> commands.write("add", (state, context, command) -> ++state.count)
+                new CounterState(),
+                commands -> commands.write("add", (state, context, command) -> ++state.count)
                         .write("fail", (state, context, command) -> {
                             state.count += 1000;
                             throw new AssertionError("planned");
@@ -283,8 +285,9 @@ class RatisNodeTest {
         Map<String, UnaryOperator<Options.Builder>> unsupported = Map.ofEntries(
                 Map.entry("--expect", options -> options.join("127.0.0.1:1").expect(3)),
                 Map.entry("--readmit", options -> options.join("127.0.0.1:1").readmit(true)),
-                Map.entry("--peer-secret-before none", options -> options.peerSecret("secret")
-                        .peerSecretBefore("none")),
+                Map.entry(
+                        "--peer-secret-before none",
+                        options -> options.peerSecret("secret").peerSecretBefore("none")),
                 Map.entry("--auth", options -> options.password("secret")),
                 Map.entry("--hold-version", options -> options.holdVersion(true)),
                 Map.entry("--tls-cert", options -> options.tlsCert(folder).tlsKey(folder)),
@@ -355,8 +358,9 @@ class RatisNodeTest {
     }
 
     private static void assertRefused(String why, Options.Builder options) {
-        StartFailed refusal = assertThrows(StartFailed.class, () -> Node.open(options.build(), CounterState::machine)
-                .close());
+        StartFailed refusal = assertThrows(
+                StartFailed.class,
+                () -> Node.open(options.build(), CounterState::machine).close());
         assertTrue(String.valueOf(refusal.getMessage()).contains(why), refusal.getMessage());
     }
 }

@@ -85,8 +85,9 @@ class RatisRestoreTest {
         Options old = options("old").build();
         versionInUse(old, 1);
         Options restored = options("new").restore(backup(old)).build();
-        StartFailed refusal =
-                assertThrows(StartFailed.class, () -> Node.open(restored, RatisNodeTest.LongBlockingMachine::new)
+        StartFailed refusal = assertThrows(
+                StartFailed.class,
+                () -> Node.open(restored, RatisNodeTest.LongBlockingMachine::new)
                         .close());
         assertTrue(refusal.getMessage().contains("more data than this program reads"), refusal.getMessage());
     }

@@ -120,13 +120,15 @@ class RatisShardsTest {
     }
 
     private String awaitLeader(int shard) throws Exception {
-        return Await.value("a leader of shard " + shard, () -> nodes.keySet().stream()
-                .filter(id -> node(id).groups()
-                        .replica("shard-" + shard)
-                        .filter(replica -> replica.status().role() == Role.LEADER)
-                        .isPresent())
-                .findAny()
-                .orElse(null));
+        return Await.value(
+                "a leader of shard " + shard,
+                () -> nodes.keySet().stream()
+                        .filter(id -> node(id).groups()
+                                .replica("shard-" + shard)
+                                .filter(replica -> replica.status().role() == Role.LEADER)
+                                .isPresent())
+                        .findAny()
+                        .orElse(null));
     }
 
     private void assertClusterPortKnowsLeaders(String id, List<String> leaders) throws Exception {

@@ -65,11 +65,13 @@ class RatisSnapshotTransferTest {
                 Client client = leader.client()) {
             // The leader now knows what the learner lacks.
             learner.close();
-            Await.until("the learner's silence", () -> client.send("CLUSTER", "NODES")
-                    .toCompletableFuture()
-                    .join()
-                    .asString()
-                    .contains("fail"));
+            Await.until(
+                    "the learner's silence",
+                    () -> client.send("CLUSTER", "NODES")
+                            .toCompletableFuture()
+                            .join()
+                            .asString()
+                            .contains("fail"));
             long before = transfers();
             long failedCalls = failedCalls();
             Await.until("further failed calls", () -> failedCalls() >= failedCalls + 10);

@@ -201,15 +201,18 @@ class RatisUpgradeTest {
     /** Returns the error with which a node stops that tries to join. */
     private String failedJoin(String id, VersionRange versions) throws Exception {
         CompletableFuture<String> failure = new CompletableFuture<>();
-        start(id, versions, options -> options.join(node("a").address()).listener(new NodeListener() {
-            @Override
-            public void happened(NodeEvent event) {}
+        start(
+                id,
+                versions,
+                options -> options.join(node("a").address()).listener(new NodeListener() {
+                    @Override
+                    public void happened(NodeEvent event) {}
 
-            @Override
-            public void ended(Optional<HuckException> cause) {
-                failure.complete(cause.toString());
-            }
-        }));
+                    @Override
+                    public void ended(Optional<HuckException> cause) {
+                        failure.complete(cause.toString());
+                    }
+                }));
         return failure.get(RatisTestNodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
@@ -335,17 +338,23 @@ class RatisUpgradeTest {
         assertEquals(
                 2,
                 sendCommand(
-                        start("b", OLD, options -> options.kind("k", () -> new Counter(OLD))
-                                .join(node("a").address())),
+                        start(
+                                "b",
+                                OLD,
+                                options -> options.kind("k", () -> new Counter(OLD))
+                                        .join(node("a").address())),
                         "add"));
         var unused = node("a").groups().place("g", List.of("a", "b"));
         eventually("the replica", () -> node("b").groups().replica("g").isPresent());
         RatisNode leader = (RatisNode) node("a").groups().replica("g").orElseThrow();
-        eventually("the refusal", () -> leader.cluster()
-                .changeMembersOf(leader.status(), MembershipChange.builder().addLearner("b"))
-                .handle((added, failure) -> String.valueOf(failure).contains(INCOMPATIBLE))
-                .toCompletableFuture()
-                .join());
+        eventually(
+                "the refusal",
+                () -> leader.cluster()
+                        .changeMembersOf(
+                                leader.status(), MembershipChange.builder().addLearner("b"))
+                        .handle((added, failure) -> String.valueOf(failure).contains(INCOMPATIBLE))
+                        .toCompletableFuture()
+                        .join());
         assertEquals(1, leader.status().members().size());
     }
 

@@ -8,8 +8,7 @@ import java.util.List;
 
 /** Compiles a typed service after edits to its source. */
 final class ShopProgram {
-    private static final String SOURCE =
-            """
+    private static final String SOURCE = """
             import dev.huck.json.*;
             import dev.huck.raft.api.*;
             import java.util.*;

@@ -547,7 +547,8 @@ class VerifiedReplayTest {
 
         private static Supplier<Machine> adding(int amount) {
             return () -> Machines.json(
-                    new Total(), commands -> commands.write("add", (total, context, command) -> total.sum += amount)
+                    new Total(),
+                    commands -> commands.write("add", (total, context, command) -> total.sum += amount)
                             .read("sum", (total, context, command) -> Long.toString(total.sum)));
         }
 

@@ -316,8 +316,8 @@ public sealed interface RaftEvent {
      *     null
      * @param stamp the replicated time of the snapshot's state, once the snapshot is published
      */
-    record SnapshotChunkStored(LogPosition position, long next, @Nullable Configuration configuration, long stamp)
-            implements RaftEvent {
+    record SnapshotChunkStored(
+            LogPosition position, long next, @Nullable Configuration configuration, long stamp) implements RaftEvent {
         @Override
         public void handle(Handler handler) {
             handler.on(this);

@@ -263,7 +263,10 @@ class DataLossRecoveryTest {
 
     /** One voter's scripted reply to a recovery query: its run id, and whether it is recovering. */
     private record ScriptedQueryReply(
-            long run, boolean recovering, LogPosition last, @Nullable Configuration configuration) {
+            long run,
+            boolean recovering,
+            LogPosition last,
+            @Nullable Configuration configuration) {
         ScriptedQueryReply(long run, boolean recovering) {
             this(run, recovering, new LogPosition(1, 1), null);
         }

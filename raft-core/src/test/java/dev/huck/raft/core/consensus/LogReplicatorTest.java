@@ -629,8 +629,8 @@ class LogReplicatorTest {
         RaftMessage.RequestVote late =
                 new RaftMessage.RequestVote(3, 2, 7, voter.runningRaft().last(), false);
         voter.step(new RaftEvent.MessageReceived(late));
-        assertTrue(
-                cluster.network.stream().noneMatch(m -> m instanceof RaftMessage.VoteReply reply && reply.granted()));
+        assertTrue(cluster.network.stream()
+                .noneMatch(m -> m instanceof RaftMessage.VoteReply reply && reply.granted()));
         cluster.now += ScriptedRaftCluster.SETTINGS.electionMinNanos();
         voter.step(new RaftEvent.MessageReceived(late));
         assertTrue(cluster.network.stream().anyMatch(m -> m instanceof RaftMessage.VoteReply reply && reply.granted()));

@@ -169,8 +169,9 @@ class BlockedThreadsAndHealthTest {
 
     @Test
     void listenerMayWaitForAReplyThatNeedsNoOtherThread() throws Exception {
-        assertEquals("PONG", callInListener(() -> resultOf(node.client().send("ping"))
-                .asString()));
+        assertEquals(
+                "PONG",
+                callInListener(() -> resultOf(node.client().send("ping")).asString()));
     }
 
     @Test

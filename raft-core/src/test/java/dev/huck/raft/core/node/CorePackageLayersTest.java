@@ -38,9 +38,7 @@ class CorePackageLayersTest {
             DATA + " logging env metrics storage snapshot.file memorylog memory disk process engine clock";
 
     /** All packages that contain classes, from the bottom to the top. */
-    private static final List<String> ORDER = words(
-            SHARED
-                    + """
+    private static final List<String> ORDER = words(SHARED + """
                      reply program user request catalog session feed.state blocking.state pubsub.state machine
                     snapshot feed comparison queue pubsub blocking forwarding proposal apply connection
                     group.env health redis command backup

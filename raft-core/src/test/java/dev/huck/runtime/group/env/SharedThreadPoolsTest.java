@@ -67,8 +67,9 @@ class SharedThreadPoolsTest {
     @Test
     void longTimersOfEventLoopsFireTogetherAndNeverEarly() {
         Map<Long, Long> firedAt = new TreeMap<>();
-        LongStream.range(300, 400).forEach(delay -> pools.acquire("loop", "g" + delay)
-                .schedule(delay, () -> firedAt.put(delay, threads.get(0).now())));
+        LongStream.range(300, 400)
+                .forEach(delay -> pools.acquire("loop", "g" + delay)
+                        .schedule(delay, () -> firedAt.put(delay, threads.get(0).now())));
         long start = threads.get(0).now();
         for (int i = 0; i < 500; i++) {
             threads.get(0).advanceTime(1);

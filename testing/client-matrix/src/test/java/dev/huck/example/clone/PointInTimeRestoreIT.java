@@ -87,8 +87,9 @@ class PointInTimeRestoreIT {
         try (RespTestClient blocked = layout.connect(node);
                 RespTestClient client = layout.connect(node)) {
             blocked.send("BLMOVE", prefix + "in", "{" + prefix + "in}out", "LEFT", "LEFT", 0);
-            Await.until("the client is blocked", () -> String.valueOf(client.call("INFO", "clients"))
-                    .contains("blocked_clients:1"));
+            Await.until(
+                    "the client is blocked",
+                    () -> String.valueOf(client.call("INFO", "clients")).contains("blocked_clients:1"));
             List<Object[]> commands = new ArrayList<>();
             commands.add(new Object[] {"RPUSH", prefix + "in", "a", "b"});
             for (int i = 0; i < 30; i++) {
@@ -111,13 +112,12 @@ class PointInTimeRestoreIT {
         try (RespTestClient client = layout.connect(node)) {
             for (Object key :
                     Await.value("the keys", () -> client.call("KEYS", "*") instanceof List<?> keys ? keys : null)) {
-                Object value =
-                        switch (String.valueOf(client.call("TYPE", key))) {
-                            case "set" -> client.call("SORT", key);
-                            case "list" -> client.call("LRANGE", key, 0, -1);
-                            case "stream" -> client.call("XRANGE", key, "-", "+");
-                            default -> client.call("GET", key);
-                        };
+                Object value = switch (String.valueOf(client.call("TYPE", key))) {
+                    case "set" -> client.call("SORT", key);
+                    case "list" -> client.call("LRANGE", key, 0, -1);
+                    case "stream" -> client.call("XRANGE", key, "-", "+");
+                    default -> client.call("GET", key);
+                };
                 contents.put(key.toString(), value + " until " + client.call("PEXPIRETIME", key));
             }
         }
@@ -200,13 +200,15 @@ class PointInTimeRestoreIT {
             }
             write(layout, leader, "later:");
             Instant idleSince = Instant.now();
-            Await.until("the idle groups' archives advance", () -> completeUntil(backups)
-                    .isAfter(idleSince));
+            Await.until(
+                    "the idle groups' archives advance",
+                    () -> completeUntil(backups).isAfter(idleSince));
 
             cluster.others(leader).get(0).kill();
             Instant cutOffAt = Instant.now();
-            Await.until("the last node steps down", () -> !"Leader"
-                    .equals(leader.stats().get("state")));
+            Await.until(
+                    "the last node steps down",
+                    () -> !"Leader".equals(leader.stats().get("state")));
             assertTrue(completeUntil(backups).isBefore(cutOffAt.plusMillis(100)));
             return expected;
         }
@@ -344,8 +346,9 @@ class PointInTimeRestoreIT {
             node.result("EVAL", asksNode, 1, "permitted").orThrow();
             try (RespTestClient blocked = new RespTestClient(node.port())) {
                 blocked.send("BLPOP", "second:in", 0);
-                Await.until("the client is blocked", () -> "1"
-                        .equals(node.info("raft").get("raft_waiting_commands")));
+                Await.until(
+                        "the client is blocked",
+                        () -> "1".equals(node.info("raft").get("raft_waiting_commands")));
                 node.kill();
             }
             node.start().askWithRetry("SET", "restarted", "1");

@@ -38,8 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OwnProjectIT {
     private static final String TICKETS = "dev.huck.example.tickets.Tickets";
 
-    private static final String SETTINGS =
-            """
+    private static final String SETTINGS = """
             <settings>
               <profiles>
                 <profile>
@@ -256,9 +255,7 @@ class OwnProjectIT {
     @Test
     void springBootApplicationEmbedsNodeAndUsesHuckClient() throws Exception {
         Path project = Files.createDirectory(folder.resolve("spring"));
-        Files.writeString(
-                project.resolve("pom.xml"),
-                """
+        Files.writeString(project.resolve("pom.xml"), """
                 <project xmlns="http://maven.apache.org/POM/4.0.0">
                   <modelVersion>4.0.0</modelVersion>
                   <parent>
@@ -280,14 +277,11 @@ class OwnProjectIT {
                     <dependency><groupId>dev.huck</groupId><artifactId>huck-client</artifactId></dependency>
                   </dependencies>
                 </project>
-                """
-                        .formatted(
-                                System.getProperty("spring-boot.version"),
-                                pom().replaceAll("(?s).*(<dependencyManagement>.*</dependencyManagement>).*", "$1")));
+                """.formatted(
+                        System.getProperty("spring-boot.version"),
+                        pom().replaceAll("(?s).*(<dependencyManagement>.*</dependencyManagement>).*", "$1")));
         Path sources = Files.createDirectories(project.resolve("src/main/java/shop"));
-        Files.writeString(
-                sources.resolve("Shop.java"),
-                """
+        Files.writeString(sources.resolve("Shop.java"), """
                 package shop;
 
                 import dev.huck.client.HuckClient;

@@ -56,7 +56,12 @@ final class ExploredNodeState {
      * @param answeredAt the read index of that read
      * @param violation the violated invariant; null for none
      */
-    record StepResult(int next, int[] sent, int answeredRead, long answeredAt, @Nullable String violation) {}
+    record StepResult(
+            int next,
+            int[] sent,
+            int answeredRead,
+            long answeredAt,
+            @Nullable String violation) {}
 
     ExploredNodeState(
             int number,

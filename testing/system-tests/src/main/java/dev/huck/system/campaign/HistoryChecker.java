@@ -117,16 +117,14 @@ public final class HistoryChecker {
                 .count();
         open.sort(Comparator.comparingLong(RecordedOperation::called));
         for (RecordedOperation call : open) {
-            boolean seen =
-                    switch (call.kind()) {
-                        case APPEND -> last.output().contains(call.value());
-                        case SET ->
-                            calls.stream()
-                                    .anyMatch(read ->
-                                            read.isRead() && read.output().equals(call.value()));
-                        case INCR -> counted++ < number(last.output());
-                        case GET -> false;
-                    };
+            boolean seen = switch (call.kind()) {
+                case APPEND -> last.output().contains(call.value());
+                case SET ->
+                    calls.stream()
+                            .anyMatch(read -> read.isRead() && read.output().equals(call.value()));
+                case INCR -> counted++ < number(last.output());
+                case GET -> false;
+            };
             if (seen) {
                 relevantOperations.add(call);
             }

@@ -71,52 +71,51 @@ final class MixFaultInjector {
         journal.note("victim " + victim.address() + ", second " + second.address() + ", witness " + witness.address()
                 + ", leader " + leader.address());
         long begun = System.nanoTime();
-        InjectedFault.Healer healer =
-                switch (kind) {
-                    case WRONG_CLOCK -> wrongClock(victim, witness, random);
-                    case CUT_PAIR -> {
-                        network.cut(Set.of(victim), Set.of(second));
-                        yield brokenLink(victim, second, witness);
-                    }
-                    case LOSE_LARGE_PACKETS -> {
-                        network.loseLargePackets(victim, second);
-                        yield brokenLink(victim, second, witness);
-                    }
-                    case STALL_PEER -> {
-                        victim.pause();
-                        status.expectDown(witness, victim);
-                        writer.writeManyMegabytes(cluster.others(victim));
-                        status.stopIfAllowed(witness, List.of(victim));
-                        yield victim::resume;
-                    }
-                    case STALL_FOLLOWER -> {
-                        InjectedFault.Healer resume = followers.pauseOne(random);
-                        writer.writeManyMegabytes(nodes);
-                        yield resume;
-                    }
-                    case STALL_LOG -> stallLog(victim, witness);
-                    case LOSE_DISK -> {
-                        general.kill(List.of(victim));
-                        ShutdownCleanup.deleteRunFolder(victim.data());
-                        status.expectDown(witness, victim);
-                        yield () -> readmit(victim);
-                    }
-                    case MOVE_SHARDS -> {
-                        // The cycle's ReplicaMover works meanwhile.
-                        Thread.sleep(LASTING_MILLIS);
-                        yield () -> {};
-                    }
-                    case LARGE_TRANSACTION -> {
-                        writer.writeLargeTransaction(nodes);
-                        yield () -> {};
-                    }
-                    case RESTART -> {
-                        StatusChecker.awaitMayStop(victim);
-                        status.stopIfAllowed(victim, List.of());
-                        yield () -> {};
-                    }
-                    default -> throw new IllegalArgumentException(kind.label());
-                };
+        InjectedFault.Healer healer = switch (kind) {
+            case WRONG_CLOCK -> wrongClock(victim, witness, random);
+            case CUT_PAIR -> {
+                network.cut(Set.of(victim), Set.of(second));
+                yield brokenLink(victim, second, witness);
+            }
+            case LOSE_LARGE_PACKETS -> {
+                network.loseLargePackets(victim, second);
+                yield brokenLink(victim, second, witness);
+            }
+            case STALL_PEER -> {
+                victim.pause();
+                status.expectDown(witness, victim);
+                writer.writeManyMegabytes(cluster.others(victim));
+                status.stopIfAllowed(witness, List.of(victim));
+                yield victim::resume;
+            }
+            case STALL_FOLLOWER -> {
+                InjectedFault.Healer resume = followers.pauseOne(random);
+                writer.writeManyMegabytes(nodes);
+                yield resume;
+            }
+            case STALL_LOG -> stallLog(victim, witness);
+            case LOSE_DISK -> {
+                general.kill(List.of(victim));
+                ShutdownCleanup.deleteRunFolder(victim.data());
+                status.expectDown(witness, victim);
+                yield () -> readmit(victim);
+            }
+            case MOVE_SHARDS -> {
+                // The cycle's ReplicaMover works meanwhile.
+                Thread.sleep(LASTING_MILLIS);
+                yield () -> {};
+            }
+            case LARGE_TRANSACTION -> {
+                writer.writeLargeTransaction(nodes);
+                yield () -> {};
+            }
+            case RESTART -> {
+                StatusChecker.awaitMayStop(victim);
+                status.stopIfAllowed(victim, List.of());
+                yield () -> {};
+            }
+            default -> throw new IllegalArgumentException(kind.label());
+        };
         return new InjectedFault(begun, System.nanoTime(), 0, true, () -> {
             journal.note("heals");
             healer.heal();

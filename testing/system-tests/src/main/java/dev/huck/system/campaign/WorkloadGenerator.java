@@ -54,12 +54,11 @@ final class WorkloadGenerator {
     }
 
     private Request request(CommandType kind, String key) {
-        String value =
-                switch (kind) {
-                    case SET -> "" + writes.incrementAndGet();
-                    case APPEND -> "<" + writes.incrementAndGet() + ">";
-                    case GET, INCR -> "";
-                };
+        String value = switch (kind) {
+            case SET -> "" + writes.incrementAndGet();
+            case APPEND -> "<" + writes.incrementAndGet() + ">";
+            case GET, INCR -> "";
+        };
         return new Request(kind, prefix + key, value);
     }
 }

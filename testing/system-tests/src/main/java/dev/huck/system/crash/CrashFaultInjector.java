@@ -142,7 +142,10 @@ final class CrashFaultInjector {
         long begun = System.nanoTime();
         cluster.disk(victim).freeze();
         return new InjectedFault(
-                begun, System.nanoTime(), STALL_MILLIS, hasMajorityWithout(1), () -> cluster.disk(victim)
-                        .thaw());
+                begun,
+                System.nanoTime(),
+                STALL_MILLIS,
+                hasMajorityWithout(1),
+                () -> cluster.disk(victim).thaw());
     }
 }

@@ -128,11 +128,13 @@ class ShardedRestoreIT {
     private String awaitArchived(Path backups, String option, String value) throws Exception {
         List<String> command =
                 List.of(RepositoryPaths.bin("huck-log").toString(), "commands", backups.toString(), option, value);
-        return Await.value(value + " in the archive", () -> ProgramResult.of(folder, command)
-                .out()
-                .lines()
-                .reduce((earlier, later) -> later)
-                .orElse(null));
+        return Await.value(
+                value + " in the archive",
+                () -> ProgramResult.of(folder, command)
+                        .out()
+                        .lines()
+                        .reduce((earlier, later) -> later)
+                        .orElse(null));
     }
 
     @ParameterizedTest

@@ -182,8 +182,10 @@ class PeerPasswordIT {
         Node node = Node.open(settings.apply(options(name)).build(), Counter::machine);
         nodes.put(name, node);
         if (addresses.put(name, node.address()) == null) {
-            Await.until(name + " is a voter", () -> node.status().members().stream()
-                    .anyMatch(member -> member.id().equals(name) && member.voter()));
+            Await.until(
+                    name + " is a voter",
+                    () -> node.status().members().stream()
+                            .anyMatch(member -> member.id().equals(name) && member.voter()));
             assertReplicates();
         }
     }

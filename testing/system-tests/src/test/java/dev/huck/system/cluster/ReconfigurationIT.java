@@ -122,8 +122,9 @@ class ReconfigurationIT {
                 }
                 cluster.nodes().set(i, moved.start("-j", before.get(i).address()));
             }
-            Await.until("the new addresses in the configuration", () -> !addresses(cluster.awaitLeader())
-                    .equals(oldAddresses));
+            Await.until(
+                    "the new addresses in the configuration",
+                    () -> !addresses(cluster.awaitLeader()).equals(oldAddresses));
             for (NodeProcess node : cluster.nodes()) {
                 Await.until("healthy groups", () -> "OK".equals(node.ask("RAFT", "CANSTOP")));
                 KeyAssertions.writeKeys(layout, node, node.port() + ":", 10);

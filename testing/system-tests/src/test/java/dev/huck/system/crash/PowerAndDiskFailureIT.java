@@ -145,9 +145,10 @@ class PowerAndDiskFailureIT {
                 assertFalse(Files.exists(file) && Files.readString(file).contains(folder.toString()), "" + device);
             }
         }
-        assertFalse(ProcessHandle.allProcesses().anyMatch(process -> process.info()
-                .commandLine()
-                .filter(line -> line.contains(folder.toString()))
-                .isPresent()));
+        assertFalse(ProcessHandle.allProcesses()
+                .anyMatch(process -> process.info()
+                        .commandLine()
+                        .filter(line -> line.contains(folder.toString()))
+                        .isPresent()));
     }
 }

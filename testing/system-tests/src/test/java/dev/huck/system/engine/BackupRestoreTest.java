@@ -161,9 +161,9 @@ class BackupRestoreTest {
     }
 
     private void assertRefused(Options options, String reason) {
-        HuckException refused =
-                assertThrows(HuckException.class, () -> Node.open(options, TicketCounterMachine::machine)
-                        .close());
+        HuckException refused = assertThrows(
+                HuckException.class,
+                () -> Node.open(options, TicketCounterMachine::machine).close());
         assertTrue(String.valueOf(refused.getMessage()).contains(reason), refused.getMessage());
     }
 
@@ -194,8 +194,9 @@ class BackupRestoreTest {
                 options("data").restore(folder.resolve("none")).build(),
                 "none can't be restored: there is no such file");
         Files.write(backup, whole);
-        withNode(options("data").restore(backup).build(), client -> ask(client, "ticket")
-                .orThrow());
+        withNode(
+                options("data").restore(backup).build(),
+                client -> ask(client, "ticket").orThrow());
     }
 
     /** The state of a different application, which cannot read the ticket counter's backup. */
@@ -209,9 +210,10 @@ class BackupRestoreTest {
         Path backup = folder.resolve("backup");
         backUp(backup);
         Options options = options("data").restore(backup).build();
-        HuckException refused = assertThrows(HuckException.class, () -> Node.open(
-                        options, () -> Machines.json(new OtherProgramState(), commands -> {}))
-                .close());
+        HuckException refused = assertThrows(
+                HuckException.class,
+                () -> Node.open(options, () -> Machines.json(new OtherProgramState(), commands -> {}))
+                        .close());
         assertTrue(String.valueOf(refused.getMessage()).contains("may be of another program"), refused.getMessage());
         withNode(options, client -> ask(client, "ticket").orThrow());
     }

@@ -44,11 +44,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class GroupClientsTest {
     @RegisterExtension
-    static final TestCluster CLUSTER = TestCluster.of(4, CloneMachine::new).options(options -> options.backend("memory")
-            .electionTimeoutMin(Duration.ofSeconds(2))
-            .electionTimeoutMax(Duration.ofSeconds(4))
-            .maxCommandBytes(8 << 20)
-            .kind("tickets", () -> Machines.of(Tickets.class, new TicketCounter())));
+    static final TestCluster CLUSTER = TestCluster.of(4, CloneMachine::new)
+            .options(options -> options.backend("memory")
+                    .electionTimeoutMin(Duration.ofSeconds(2))
+                    .electionTimeoutMax(Duration.ofSeconds(4))
+                    .maxCommandBytes(8 << 20)
+                    .kind("tickets", () -> Machines.of(Tickets.class, new TicketCounter())));
 
     private final List<RespTestClient> clients = new ArrayList<>();
     private RespTestClient other;
@@ -236,8 +237,9 @@ class GroupClientsTest {
         Object id = client.call("CLIENT", "ID");
         client.send("BLPOP", "list", 0);
         awaitBlocked("g", 1);
-        Await.until("the client's node to count the pop", () -> String.valueOf(neighbour.call("INFO", "clients"))
-                .contains("\nblocked_clients:1"));
+        Await.until(
+                "the client's node to count the pop",
+                () -> String.valueOf(neighbour.call("INFO", "clients")).contains("\nblocked_clients:1"));
         other.call("RPUSH", "list", "a");
         assertEquals(List.of("list", "a"), client.receive());
 
@@ -427,8 +429,10 @@ class GroupClientsTest {
         }
         try {
             done(groups(0).place("moving", ids(CLUSTER, 2, 3)));
-            Await.until("the old replicas to stop", () -> IntStream.of(0, 1)
-                    .allMatch(node -> groups(node).replica("moving").isEmpty()));
+            Await.until(
+                    "the old replicas to stop",
+                    () -> IntStream.of(0, 1)
+                            .allMatch(node -> groups(node).replica("moving").isEmpty()));
         } finally {
             hasMoved.set(true);
         }

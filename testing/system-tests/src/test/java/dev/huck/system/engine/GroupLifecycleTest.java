@@ -142,14 +142,16 @@ class GroupLifecycleTest {
 
     /** Waits until a node has another replica than the given one, and that replica votes. */
     private void awaitReplaced(int node, String group, long storeId) throws Exception {
-        Await.until("a new replica", () -> groups(node)
-                .replica(group)
-                .map(Node::status)
-                .filter(status -> status.storeId() != storeId
-                        && status.members().stream()
-                                .anyMatch(each -> each.storeId() == status.storeId() && each.voter())
-                        && status.members().stream().noneMatch(each -> each.storeId() == storeId))
-                .isPresent());
+        Await.until(
+                "a new replica",
+                () -> groups(node)
+                        .replica(group)
+                        .map(Node::status)
+                        .filter(status -> status.storeId() != storeId
+                                && status.members().stream()
+                                        .anyMatch(each -> each.storeId() == status.storeId() && each.voter())
+                                && status.members().stream().noneMatch(each -> each.storeId() == storeId))
+                        .isPresent());
     }
 
     private static List<String> rolesAndTerms(List<Node> replicas) {
@@ -248,14 +250,16 @@ class GroupLifecycleTest {
         cluster.kill(3);
         delete(cluster.directory(3));
         try (Node readmitted = Node.open(options.build(), CloneMachine::new)) {
-            Await.until("a new replica", () -> readmitted
-                    .groups()
-                    .replica("a")
-                    .map(Node::status)
-                    .filter(status -> status.members().stream()
-                            .anyMatch(each -> each.storeId() == status.storeId() && each.voter()))
-                    .filter(status -> status.members().stream().noneMatch(each -> each.storeId() == second))
-                    .isPresent());
+            Await.until(
+                    "a new replica",
+                    () -> readmitted
+                            .groups()
+                            .replica("a")
+                            .map(Node::status)
+                            .filter(status -> status.members().stream()
+                                    .anyMatch(each -> each.storeId() == status.storeId() && each.voter()))
+                            .filter(status -> status.members().stream().noneMatch(each -> each.storeId() == second))
+                            .isPresent());
         }
     }
 
@@ -264,8 +268,10 @@ class GroupLifecycleTest {
         create("a", "disk", 1);
         cluster.kill(2);
         cluster.kill(3);
-        Await.until("the leader to step down", () -> IntStream.of(0, 1)
-                .allMatch(node -> cluster.node(node).status().leader().isEmpty()));
+        Await.until(
+                "the leader to step down",
+                () -> IntStream.of(0, 1)
+                        .allMatch(node -> cluster.node(node).status().leader().isEmpty()));
         assertEquals(1, send(1, "a", "incr").asLong());
         try (RespTestClient client = GroupTestCalls.connect(cluster, 0, "a")) {
             assertEquals(2L, client.call("INCR"));

@@ -101,9 +101,12 @@ class HeldVersionsTest {
         assertHeld("b", Groups.DEFAULT, 1);
 
         kill("b");
-        start("b", "empty", NEW, options -> options.protocolMax(protocol)
-                .join(node("a").address())
-                .readmit(true));
+        start(
+                "b",
+                "empty",
+                NEW,
+                options ->
+                        options.protocolMax(protocol).join(node("a").address()).readmit(true));
         Await.until("the readmission", () -> isVoter(node("b")));
         assertHeld("b", Groups.DEFAULT, 2);
 
@@ -153,9 +156,11 @@ class HeldVersionsTest {
         join("c", NEW, protocol);
         awaitVoters(3);
         kill("c");
-        Node unfit = start("c", "empty", VersionRange.ONE, options -> options.join(
-                        node("a").address())
-                .readmit(true));
+        Node unfit = start(
+                "c",
+                "empty",
+                VersionRange.ONE,
+                options -> options.join(node("a").address()).readmit(true));
         Await.until("the refusal", () -> unfit.status().role() == Role.SHUTDOWN);
         String error = String.valueOf(
                 assertThrows(HuckException.class, unfit::awaitClose).getMessage());
@@ -224,8 +229,11 @@ class HeldVersionsTest {
     }
 
     private void join(String id, VersionRange versions, int protocolMax) throws Exception {
-        Node joined = start(id, id, versions, options -> options.protocolMax(protocolMax)
-                .join(node("a").address()));
+        Node joined = start(
+                id,
+                id,
+                versions,
+                options -> options.protocolMax(protocolMax).join(node("a").address()));
         Await.until(id + " to vote", () -> isVoter(joined));
     }
 
@@ -277,10 +285,14 @@ class HeldVersionsTest {
     }
 
     private void awaitVoters(int count) throws Exception {
-        Await.until(count + " voters", () -> nodes.values().stream()
-                .map(Node::status)
-                .allMatch(status ->
-                        status.members().stream().filter(MemberInfo::voter).count() == count
+        Await.until(
+                count + " voters",
+                () -> nodes.values().stream()
+                        .map(Node::status)
+                        .allMatch(status -> status.members().stream()
+                                                .filter(MemberInfo::voter)
+                                                .count()
+                                        == count
                                 && !status.configuration().joint()
                                 && status.configuration().committed()));
     }

@@ -37,10 +37,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class ShardsTest {
     @RegisterExtension
-    static final TestCluster CLUSTER = TestCluster.of(4, CloneMachine::new).options(options -> options.backend("memory")
-            .electionTimeoutMin(Duration.ofSeconds(2))
-            .electionTimeoutMax(Duration.ofSeconds(4))
-            .shards(3));
+    static final TestCluster CLUSTER = TestCluster.of(4, CloneMachine::new)
+            .options(options -> options.backend("memory")
+                    .electionTimeoutMin(Duration.ofSeconds(2))
+                    .electionTimeoutMax(Duration.ofSeconds(4))
+                    .shards(3));
 
     private final List<RespTestClient> clients = new ArrayList<>();
     private RespTestClient local;

@@ -82,9 +82,7 @@ final class Kubelet implements AutoCloseable {
 
     private String createNetwork(String pod, String service) {
         int number = addresses.size() + 2;
-        plane.run(
-                "pod=%s service=%s n=%d\n".formatted(pod, service, number)
-                        + """
+        plane.run("pod=%s service=%s n=%d\n".formatted(pod, service, number) + """
                 ip netns add $pod
                 ip link add pod$n type veth peer name eth0 netns $pod
                 ip link set pod$n master pods up

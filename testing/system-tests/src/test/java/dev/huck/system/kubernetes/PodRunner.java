@@ -118,11 +118,9 @@ final class PodRunner implements Callable<Boolean> {
     }
 
     private void report(String phase, boolean isReady) {
-        String status =
-                """
+        String status = """
                 {"metadata":{"uid":"%s"},"status":{"phase":"%s","conditions":[{"type":"Ready","status":"%s"}]}}
-                """
-                        .formatted(uid, phase, isReady ? "True" : "False");
+                """.formatted(uid, phase, isReady ? "True" : "False");
         if (!status.equals(reportedStatus)) {
             plane.request(
                     "pods/" + name + "/status",

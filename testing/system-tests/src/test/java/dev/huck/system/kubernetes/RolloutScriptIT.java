@@ -20,8 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 class RolloutScriptIT {
     /** Only ready pods answer, and the job ends when it first waits. */
-    private static final String MOCKS =
-            """
+    private static final String MOCKS = """
             cd "$(dirname "$0")"
             touch namespace token stopped
             KUBERNETES_SERVICE_HOST=127.0.0.1 KUBERNETES_SERVICE_PORT=1

@@ -15,8 +15,7 @@ import java.util.List;
  * {@code /run} hides the computer's systemd from the packages' scripts.
  */
 final class DebianHost implements AutoCloseable {
-    private static final String MOUNTS =
-            """
+    private static final String MOUNTS = """
             mount -n -t tmpfs -o mode=755 none /run
             for name in etc usr var; do
               mkdir /run/$name /run/$name.work
@@ -27,8 +26,7 @@ final class DebianHost implements AutoCloseable {
             """;
 
     /** Does what systemd does for the installed unit, without its sandbox. */
-    private static final String SERVICE =
-            """
+    private static final String SERVICE = """
             unit() { sed -n "s/^$1=-\\?//p" /usr/lib/systemd/system/huck.service; }
             set -a
             CACHE_DIRECTORY=/var/cache/$(unit CacheDirectory)

@@ -23,8 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the distribution archive, unpacked into a folder with a space in its name and run on a JRE without a JDK. */
 @Tag("long")
 class DistributionArchiveIT {
-    private static final String MACHINE =
-            """
+    private static final String MACHINE = """
             package com.example;
 
             import dev.huck.raft.api.*;

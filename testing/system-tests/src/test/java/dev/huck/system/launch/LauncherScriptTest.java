@@ -67,9 +67,7 @@ class LauncherScriptTest {
         Files.writeString(root.resolve("pom.xml"), modules);
         Files.writeString(source(), "class A {}");
         backdate(root);
-        writeFakeProgram(
-                "mvn",
-                """
+        writeFakeProgram("mvn", """
                 echo build >> '%s'
                 echo '[INFO] Building Huck API 0.1.0-SNAPSHOT                      [3/7]'
                 mkdir '%2$s/building' || echo overlapping >> '%1$s'
@@ -78,10 +76,8 @@ class LauncherScriptTest {
                 for module in example-clone testing/simulator; do
                   case " $* " in *" $module "*) lib='%2$s'/$module/target/app/lib; mkdir -p "$lib"; touch "$lib/raft-core-1.jar" "$lib/${module#*/}-1.jar";; esac
                 done
-                """
-                        .formatted(builds, root));
-        writeFakeProgram(
-                "java", """
+                """.formatted(builds, root));
+        writeFakeProgram("java", """
                 echo "$PWD"
                 printf '%s\\n' "$@"
                 """);
@@ -312,15 +308,13 @@ class LauncherScriptTest {
         if (!Files.exists(Path.of("/proc/self/cmdline"))) {
             RequiredPrograms.skip("there is no /proc");
         }
-        String ancestors =
-                """
+        String ancestors = """
                 process=$$
                 while [ "$process" -gt 1 ]; do
                   tr '\\0' ' ' < /proc/$process/cmdline; echo
                   process=$(sed -n 's/^PPid:[^0-9]*//p' /proc/$process/status)
                 done >> '%s'
-                """
-                        .formatted(folder.resolve("ps"));
+                """.formatted(folder.resolve("ps"));
         Files.writeString(programs.resolve("mvn"), Files.readString(programs.resolve("mvn")) + ancestors);
         writeFakeProgram(
                 "java",
@@ -415,9 +409,7 @@ class LauncherScriptTest {
 
     @Test
     void firstStartOnEachJdkCreatesAClassArchiveThatLaterStartsReuse() throws Exception {
-        writeFakeProgram(
-                "java",
-                """
+        writeFakeProgram("java", """
                 for argument; do
                   case $argument in
                     -XX:ArchiveClassesAtExit=* | -XX:AOTCacheOutput=*) echo "classes$HUCK_JOIN$NOTIFY_SOCKET" > "${argument#*=}"; exit;;
@@ -439,9 +431,7 @@ class LauncherScriptTest {
 
     @Test
     void classArchiveIsKeptIfTheClockIsBehindTheJars() throws Exception {
-        writeFakeProgram(
-                "java",
-                """
+        writeFakeProgram("java", """
                 for argument; do
                   case $argument in -XX:ArchiveClassesAtExit=*) echo classes > "${argument#*=}";; esac
                 done

@@ -59,8 +59,9 @@ class EveryWriteIT {
                     throw new AssertionError(write.name() + " has stopped the node: " + node.stderr(), e);
                 }
                 assertEquals("OK", node.askWithRetry("RAFT", "GROUP", "DROP", "g" + groups));
-                Await.until("the heap has room after " + write.name(), () -> !health(node)
-                        .contains("refuse writes"));
+                Await.until(
+                        "the heap has room after " + write.name(),
+                        () -> !health(node).contains("refuse writes"));
             }
             assertTrue(repeated.size() >= leastCommands, repeated::toString);
         }
@@ -89,8 +90,9 @@ class EveryWriteIT {
     }
 
     private void checkFullNode(NodeProcess node, String command, boolean restarts) throws Exception {
-        Await.until("the health reports the heap after " + command, () -> health(node)
-                .contains("The heap of node"));
+        Await.until(
+                "the health reports the heap after " + command,
+                () -> health(node).contains("The heap of node"));
         if (restarts) {
             node.kill();
             node.start();

@@ -119,8 +119,10 @@ class ReplicaComparisonTest {
     }
 
     private static void awaitDifference(Node node, String... words) throws Exception {
-        Await.until("the status says " + List.of(words), () -> differences(node).stream()
-                .anyMatch(text -> List.of(words).stream().allMatch(text::contains)));
+        Await.until(
+                "the status says " + List.of(words),
+                () -> differences(node).stream()
+                        .anyMatch(text -> List.of(words).stream().allMatch(text::contains)));
     }
 
     private static void assertContains(String text, String part) {
@@ -156,8 +158,9 @@ class ReplicaComparisonTest {
             isNextFeeWrong.set(true);
             branch.send("pay");
             awaitDifference(cluster.node(0), "group branch", "'fees'");
-            Await.until("the states are equal", () -> compare(cluster.node(0), "branch")
-                    .equals("OK"));
+            Await.until(
+                    "the states are equal",
+                    () -> compare(cluster.node(0), "branch").equals("OK"));
             assertContains(compare(cluster.node(0), "missing"), "group missing");
         }
     }

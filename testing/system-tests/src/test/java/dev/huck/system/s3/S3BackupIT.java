@@ -109,8 +109,7 @@ class S3BackupIT {
 
     /** Returns the flags of a JVM whose credentials may only list and read. */
     private static String readOnlyFlags() {
-        String policy =
-                """
+        String policy = """
         {"Version": "2012-10-17", "Statement": [
           {"Effect": "Allow", "Action": ["s3:ListBucket"], "Resource": ["arn:aws:s3:::*"]},
           {"Effect": "Allow", "Action": ["s3:GetObject"], "Resource": ["arn:aws:s3:::*/backups/*"]}]}""";
@@ -203,12 +202,14 @@ class S3BackupIT {
     void interruptedUploadLeavesNoObject() throws Exception {
         BackupStore.Location object =
                 BackupStore.locate(backups.resolve("default.backup")).orElseThrow();
-        assertThrows(IOException.class, () -> object.store().write(object.key(), 40 << 20, (at, count) -> {
-            if (at > 20 << 20) {
-                server.kill();
-            }
-            return new byte[count];
-        }));
+        assertThrows(
+                IOException.class,
+                () -> object.store().write(object.key(), 40 << 20, (at, count) -> {
+                    if (at > 20 << 20) {
+                        server.kill();
+                    }
+                    return new byte[count];
+                }));
         server.restart();
         assertEquals(List.of(), files(".backup"));
     }
@@ -280,10 +281,12 @@ class S3BackupIT {
             Files.move(node.data(), folder.resolve("lost"));
             Files.move(folder.resolve("copy"), node.data());
             node.start("--backup-interval", "1s", "--backup-retention", "3s");
-            BackupPath first = Await.value("a new history", () -> files(".backup").stream()
-                    .filter(file -> !file.parent().equals(abandoned))
-                    .findFirst()
-                    .orElse(null));
+            BackupPath first = Await.value(
+                    "a new history",
+                    () -> files(".backup").stream()
+                            .filter(file -> !file.parent().equals(abandoned))
+                            .findFirst()
+                            .orElse(null));
             Await.until("old objects are deleted", () -> {
                 node.askWithRetry("INCR", "counter");
                 return first.notExists() && abandoned.notExists();

@@ -60,8 +60,9 @@ class S3RequestsIT {
                 folder.resolve("old"), "--shards", "12", "--backup-dir", backups.toString())) {
             NodeProcess node = cluster.growOneByOne(3).awaitLeader();
             for (NodeProcess each : cluster.nodes()) {
-                Await.until("every node has all shards", () -> "12"
-                        .equals(each.info("groups").get("groups_replicas")));
+                Await.until(
+                        "every node has all shards",
+                        () -> "12".equals(each.info("groups").get("groups_replicas")));
             }
             try (BackgroundKeyWriter writer = new BackgroundKeyWriter("load", cluster::alive)) {
                 writer.awaitMore(200);

@@ -13,7 +13,11 @@ import org.jspecify.annotations.Nullable;
  * @param prefixes the sorted prefixes of the mode {@code BCAST}, as Latin-1 strings
  * @param redirect the connection that receives the invalidations; null for the client's own
  */
-record ClientTrackingSettings(Mode mode, List<String> prefixes, boolean noLoop, @Nullable RespConnection redirect) {
+record ClientTrackingSettings(
+        Mode mode,
+        List<String> prefixes,
+        boolean noLoop,
+        @Nullable RespConnection redirect) {
     /** Each write is compared with all prefixes, and no memory budget counts them. */
     private static final int MAX_PREFIXES = 1024;
 

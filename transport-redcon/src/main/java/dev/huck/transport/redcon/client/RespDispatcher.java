@@ -194,16 +194,18 @@ public final class RespDispatcher {
             return;
         }
         hasUnflushedCommands = true;
-        session.replyAfterQuery(pause, peers -> peers.ask(pause).thenCompose(answers -> {
-            if (Collections.frequency(answers, ClientPause.CONFIRMED) >= session.peerCount()) {
-                return CompletableFuture.<Consumer<Reply>>completedStage(Reply::ok);
-            }
-            unpause.run();
-            return peers.ask(Command.of("client", "unpause"))
-                    .thenApply(
-                            ended -> reply -> reply.error(
-                                    "ERR nothing is paused, because a member does not answer or runs an earlier release: see RAFT HEALTH"));
-        }));
+        session.replyAfterQuery(
+                pause,
+                peers -> peers.ask(pause).thenCompose(answers -> {
+                    if (Collections.frequency(answers, ClientPause.CONFIRMED) >= session.peerCount()) {
+                        return CompletableFuture.<Consumer<Reply>>completedStage(Reply::ok);
+                    }
+                    unpause.run();
+                    return peers.ask(Command.of("client", "unpause"))
+                            .thenApply(
+                                    ended -> reply -> reply.error(
+                                            "ERR nothing is paused, because a member does not answer or runs an earlier release: see RAFT HEALTH"));
+                }));
     }
 
     /** Unblocks another client, and answers the current command with the result. */

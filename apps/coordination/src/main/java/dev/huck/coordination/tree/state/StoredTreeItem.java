@@ -14,7 +14,11 @@ import org.jspecify.annotations.Nullable;
  * @param session the session with which the item is deleted; null for none. An item with a session has no deadline
  */
 public record StoredTreeItem(
-        TreeNodeContent content, long created, long updated, long deadline, @Nullable UUID session) {
+        TreeNodeContent content,
+        long created,
+        long updated,
+        long deadline,
+        @Nullable UUID session) {
     public static final long NO_DEADLINE = Long.MAX_VALUE;
     public static final long SECOND = 1_000_000_000;
     /** The time to live that is reported for an item without an expiry. */

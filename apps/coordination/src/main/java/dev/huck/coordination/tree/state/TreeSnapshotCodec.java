@@ -263,23 +263,21 @@ public final class TreeSnapshotCodec {
             long updated = in.readLong();
             long deadline = in.readLong();
             UUID session = (kind & HAS_SESSION) == 0 ? null : new UUID(in.readLong(), in.readLong());
-            TreeNodeContent content =
-                    switch (kind & ~HAS_SESSION) {
-                        case BLOB -> {
-                            String type = in.readUTF().intern();
-                            yield new TreeNodeContent.Blob(value(), type);
-                        }
-                        case SET -> {
-                            List<byte[]> values = values();
-                            yield new TreeNodeContent.ValueSet(
-                                    TreePSet.from(Arrays::compareUnsigned, values), bytes(values));
-                        }
-                        case QUEUE -> {
-                            List<byte[]> values = values();
-                            yield new TreeNodeContent.ValueQueue(TreePVector.from(values), bytes(values));
-                        }
-                        default -> throw new IOException("a node of kind " + kind + " in the snapshot");
-                    };
+            TreeNodeContent content = switch (kind & ~HAS_SESSION) {
+                case BLOB -> {
+                    String type = in.readUTF().intern();
+                    yield new TreeNodeContent.Blob(value(), type);
+                }
+                case SET -> {
+                    List<byte[]> values = values();
+                    yield new TreeNodeContent.ValueSet(TreePSet.from(Arrays::compareUnsigned, values), bytes(values));
+                }
+                case QUEUE -> {
+                    List<byte[]> values = values();
+                    yield new TreeNodeContent.ValueQueue(TreePVector.from(values), bytes(values));
+                }
+                default -> throw new IOException("a node of kind " + kind + " in the snapshot");
+            };
             return new StoredTreeItem(content, created, updated, deadline, session);
         }
 

@@ -114,13 +114,12 @@ final class LuaBytecodeRewriter {
         int at = in.position();
         for (int i = 0; i < count; i++) {
             byte type = in.get(at++);
-            int bytes =
-                    switch (type) {
-                        case BOOLEAN -> 1;
-                        case NUMBER -> Double.BYTES;
-                        case STRING -> (int) (Long.BYTES + in.getLong(at));
-                        default -> 0; // nil
-                    };
+            int bytes = switch (type) {
+                case BOOLEAN -> 1;
+                case NUMBER -> Double.BYTES;
+                case STRING -> (int) (Long.BYTES + in.getLong(at));
+                default -> 0; // nil
+            };
             kinds[i] = bytes == 0
                     ? ConstantKind.NIL
                     : bytes > SHORT_CONSTANT_BYTES ? ConstantKind.LONG_STRING : ConstantKind.OTHER;

@@ -147,8 +147,7 @@ class LegacyLuaEngineTest extends LegacyLuaEngineTestBase {
     /** The script tries to mark every table that it can reach, and returns how many were already marked. */
     @Test
     void scriptCannotModifySharedTables() throws IOException {
-        String script =
-                """
+        String script = """
                 local seen, marked = {}, 0
                 local function visit(...)
                   for _, t in pairs({...}) do

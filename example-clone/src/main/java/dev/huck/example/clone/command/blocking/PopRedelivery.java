@@ -65,8 +65,12 @@ public final class PopRedelivery {
                 },
                 spec -> spec.flags("internal")
                         .help("Confirms that a client got what it popped; not for clients.", "pop"));
-        table.write(CLAIMED, arity(1), this::claim, spec -> spec.flags("internal")
-                .help("Claims what a client has popped, before the reply; not for clients.", "pop"));
+        table.write(
+                CLAIMED,
+                arity(1),
+                this::claim,
+                spec -> spec.flags("internal")
+                        .help("Claims what a client has popped, before the reply; not for clients.", "pop"));
         table.write(
                 UNDELIVERED,
                 arity(1),

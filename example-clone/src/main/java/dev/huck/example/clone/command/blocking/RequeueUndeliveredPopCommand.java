@@ -61,13 +61,17 @@ public final class RequeueUndeliveredPopCommand {
     }
 
     public void declare(CommandTable.Builder table) {
-        table.write(name, atLeast(FIRST_ELEMENT_ARGUMENT + 1), this::run, spec -> spec.flags("internal", "frees_memory")
-                .help(
-                        "Puts back what was popped for a client that has left; not for clients.",
-                        "db",
-                        "key",
-                        "deadline",
-                        "word ..."));
+        table.write(
+                name,
+                atLeast(FIRST_ELEMENT_ARGUMENT + 1),
+                this::run,
+                spec -> spec.flags("internal", "frees_memory")
+                        .help(
+                                "Puts back what was popped for a client that has left; not for clients.",
+                                "db",
+                                "key",
+                                "deadline",
+                                "word ..."));
     }
 
     /**

@@ -67,21 +67,27 @@ record CapturedDump(Database.CapturedDatabases data, List<byte[]> libraries, lon
     }
 
     void writeKeys(RdbFormat format, RdbFile.RdbFileWriter file) {
-        data.databases().forEach((number, contents) -> contents.keys()
-                .visit(new byte[0], (key, marked, stored, offset, length) -> {
-                    long expiry = marked ? StoredValue.deadline(stored, offset) : ExpiryIndex.NONE;
-                    long deadline = expiry == ExpiryIndex.NONE ? RdbFile.NO_DEADLINE : expiry;
-                    if (!marked || StoredValue.kind(stored[offset]) == StoredValue.DataType.STRING) {
-                        // The heap may have no room for a copy of a long string.
-                        int start = marked ? StoredValue.start(stored[offset]) : 0;
-                        file.key(number, key, deadline, RdbType.STRING).string(stored, offset + start, length - start);
-                    } else {
-                        StoredValue value = StoredValue.decode(Arrays.copyOfRange(stored, offset, offset + length));
-                        RdbValueWriter.write(
-                                value, contents.elements(), format, type -> file.key(number, key, deadline, type));
-                    }
-                    return true;
-                }));
+        data.databases()
+                .forEach((number, contents) -> contents.keys()
+                        .visit(new byte[0], (key, marked, stored, offset, length) -> {
+                            long expiry = marked ? StoredValue.deadline(stored, offset) : ExpiryIndex.NONE;
+                            long deadline = expiry == ExpiryIndex.NONE ? RdbFile.NO_DEADLINE : expiry;
+                            if (!marked || StoredValue.kind(stored[offset]) == StoredValue.DataType.STRING) {
+                                // The heap may have no room for a copy of a long string.
+                                int start = marked ? StoredValue.start(stored[offset]) : 0;
+                                file.key(number, key, deadline, RdbType.STRING)
+                                        .string(stored, offset + start, length - start);
+                            } else {
+                                StoredValue value =
+                                        StoredValue.decode(Arrays.copyOfRange(stored, offset, offset + length));
+                                RdbValueWriter.write(
+                                        value,
+                                        contents.elements(),
+                                        format,
+                                        type -> file.key(number, key, deadline, type));
+                            }
+                            return true;
+                        }));
     }
 
     @Override

@@ -37,22 +37,29 @@ public final class DumpRestoreCommands {
 
     public void declare(CommandTable.Builder table) {
         table.group("generic", "@keyspace");
-        table.read("dump", arity(1), this::dump, spec -> spec.keys(KeySpec.at(1).access("RO", "access"))
-                .help("Returns a value as bytes for RESTORE, here or at a Redis.", "key"));
-        table.write("restore", atLeast(3), this::restore, spec -> spec.keys(
-                        KeySpec.at(1).access("OW", "update"))
-                .flags("denyoom")
-                .categories("@dangerous")
-                .check(RestoreOptions::of)
-                .help(
-                        "Sets a key to what DUMP has returned.",
-                        "key",
-                        "ttl",
-                        "serialized-value",
-                        "[REPLACE]",
-                        "[ABSTTL]",
-                        "[IDLETIME seconds]",
-                        "[FREQ frequency]"));
+        table.read(
+                "dump",
+                arity(1),
+                this::dump,
+                spec -> spec.keys(KeySpec.at(1).access("RO", "access"))
+                        .help("Returns a value as bytes for RESTORE, here or at a Redis.", "key"));
+        table.write(
+                "restore",
+                atLeast(3),
+                this::restore,
+                spec -> spec.keys(KeySpec.at(1).access("OW", "update"))
+                        .flags("denyoom")
+                        .categories("@dangerous")
+                        .check(RestoreOptions::of)
+                        .help(
+                                "Sets a key to what DUMP has returned.",
+                                "key",
+                                "ttl",
+                                "serialized-value",
+                                "[REPLACE]",
+                                "[ABSTTL]",
+                                "[IDLETIME seconds]",
+                                "[FREQ frequency]"));
     }
 
     private void dump(ReadContext context, Command command, Reply reply) {

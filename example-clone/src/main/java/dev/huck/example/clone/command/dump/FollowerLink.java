@@ -185,7 +185,8 @@ final class FollowerLink implements RdbSyncCommand.Sender {
         record Captured(Start start, CapturedDump dump) {}
         try (RunningDump permit = RunningDump.acquire(download)) {
             Captured captured = StateAccess.call(
-                            replica, state -> Optional.ofNullable(state.stream().backlog())
+                            replica,
+                            state -> Optional.ofNullable(state.stream().backlog())
                                     .flatMap(backlog -> Start.at(state, backlog, backlog.end()))
                                     .map(start -> new Captured(start, state.capture(permit))))
                     .orElseThrow(() -> new CommandException("the replication stream has just ended; try again"));

@@ -48,15 +48,23 @@ public final class RdbSyncCommand {
                 spec -> CommandSpec.of("sync", arity(0), "admin", "noscript", "no_multi", "no_async_loading")
                         .help(
                                 "Sends a dump of all data, for redis-cli --rdb. Changes follow it only after a replica's REPLCONF."));
-        table.local("replconf", atLeast(0), RdbSyncCommand::replconf, spec -> spec.flags(
-                        "admin", "noscript", "allow_busy", "loading", "stale")
-                .help("Takes what a replica or redis-cli --rdb says before its request.", "[option value ...]"));
-        table.takeover("psync", atLeast(2), RedisApplier.takingOver(RdbSyncCommand::start), spec -> CommandSpec.of(
-                        "psync", atLeast(2), "admin", "noscript", "no_multi", "no_async_loading")
-                .help(
-                        "Sends all committed changes after an offset, or else a dump and the changes after it.",
-                        "replicationid",
-                        "offset"));
+        table.local(
+                "replconf",
+                atLeast(0),
+                RdbSyncCommand::replconf,
+                spec -> spec.flags("admin", "noscript", "allow_busy", "loading", "stale")
+                        .help(
+                                "Takes what a replica or redis-cli --rdb says before its request.",
+                                "[option value ...]"));
+        table.takeover(
+                "psync",
+                atLeast(2),
+                RedisApplier.takingOver(RdbSyncCommand::start),
+                spec -> CommandSpec.of("psync", atLeast(2), "admin", "noscript", "no_multi", "no_async_loading")
+                        .help(
+                                "Sends all committed changes after an offset, or else a dump and the changes after it.",
+                                "replicationid",
+                                "offset"));
     }
 
     private static void replconf(Command command, Reply reply) {

@@ -98,38 +98,61 @@ public final class RedisImportCommands {
     public void declare(CommandTable.Builder table) {
         table.group("server");
         table.container(NAME, "Commands with which bin/clone import and follow bring data in.");
-        table.read("import|status", arity(1), this::status, spec -> admin(spec)
-                .help("Returns how far an import has got."));
-        table.write("import|begin", arity(2, 3), this::begin, spec -> admin(spec)
-                .check(RedisImportCommands::checkBegin)
-                .flags("audit")
-                .help(
-                        "Takes writes only from this run. Unless ANYWAY, the cluster has to be empty.",
-                        "run",
-                        "[ANYWAY]"));
-        table.write("import|resume", arity(3), this::resume, spec -> admin(spec)
-                .check(RedisImportCommands::checkRun)
-                .help("Lets a run take over from another, and returns the status.", "run", "earlier-run"));
+        table.read(
+                "import|status",
+                arity(1),
+                this::status,
+                spec -> admin(spec).help("Returns how far an import has got."));
+        table.write(
+                "import|begin",
+                arity(2, 3),
+                this::begin,
+                spec -> admin(spec)
+                        .check(RedisImportCommands::checkBegin)
+                        .flags("audit")
+                        .help(
+                                "Takes writes only from this run. Unless ANYWAY, the cluster has to be empty.",
+                                "run",
+                                "[ANYWAY]"));
+        table.write(
+                "import|resume",
+                arity(3),
+                this::resume,
+                spec -> admin(spec)
+                        .check(RedisImportCommands::checkRun)
+                        .help("Lets a run take over from another, and returns the status.", "run", "earlier-run"));
         // The flush is a separate command because import steps are refused while memory is full.
-        table.write("import|flush", arity(2), this::flush, spec -> admin(spec)
-                .check(RedisImportCommands::checkRun)
-                .flags("audit")
-                .help("Deletes all keys and functions, before the first step of a run.", "run"));
-        table.write("import|step", arity(7), this::step, spec -> admin(spec)
-                .flags("denyoom")
-                .check(RedisImportCommands::checkStep)
-                .help(
-                        "Takes a piece of the next step's commands, and with the last runs them.",
-                        "run",
-                        "step",
-                        "note",
-                        "offset",
-                        "length",
-                        "piece"));
-        table.write("import|end", arity(1, 2), this::end, spec -> admin(spec)
-                .tips("request_policy:all_groups")
-                .flags("audit")
-                .help("Ends an import, however far it has got: the cluster takes writes again.", "[run]"));
+        table.write(
+                "import|flush",
+                arity(2),
+                this::flush,
+                spec -> admin(spec)
+                        .check(RedisImportCommands::checkRun)
+                        .flags("audit")
+                        .help("Deletes all keys and functions, before the first step of a run.", "run"));
+        table.write(
+                "import|step",
+                arity(7),
+                this::step,
+                spec -> admin(spec)
+                        .flags("denyoom")
+                        .check(RedisImportCommands::checkStep)
+                        .help(
+                                "Takes a piece of the next step's commands, and with the last runs them.",
+                                "run",
+                                "step",
+                                "note",
+                                "offset",
+                                "length",
+                                "piece"));
+        table.write(
+                "import|end",
+                arity(1, 2),
+                this::end,
+                spec -> admin(spec)
+                        .tips("request_policy:all_groups")
+                        .flags("audit")
+                        .help("Ends an import, however far it has got: the cluster takes writes again.", "[run]"));
     }
 
     private static CommandSpec admin(CommandSpec spec) {

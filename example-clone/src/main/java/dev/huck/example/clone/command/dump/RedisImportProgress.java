@@ -21,7 +21,12 @@ import org.jspecify.annotations.Nullable;
  * @param failure the reason why further steps are refused; empty if no step has failed
  * @param last the most recent fragment of the next step; null if no fragment has arrived
  */
-public record RedisImportProgress(String run, long step, String note, String failure, @Nullable StepFragment last) {
+public record RedisImportProgress(
+        String run,
+        long step,
+        String note,
+        String failure,
+        @Nullable StepFragment last) {
     static final RedisImportProgress NONE = new RedisImportProgress("", 0, "", "", null);
 
     /** In a snapshot, takes the place of the step's number, which then follows a {@link StandbyCopy}. */

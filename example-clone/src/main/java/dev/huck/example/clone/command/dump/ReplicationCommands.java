@@ -65,28 +65,51 @@ public final class ReplicationCommands {
     public void declare(CommandTable.Builder table) {
         table.group("server");
         table.container(NAME, "Commands for a cluster that is followed.");
-        table.read("replication|status", arity(1), this::status, spec -> admin(spec)
-                .help("Returns the offset of the replication stream, and where the data has moved to."));
-        table.write("replication|fence", arity(2), since5(this::fence), spec -> inAllGroups(spec)
-                .check(ReplicationCommands::checkPlace)
-                .help("Refuses all further reads and writes, with an error that names the data's new place.", "place"));
+        table.read(
+                "replication|status",
+                arity(1),
+                this::status,
+                spec -> admin(spec)
+                        .help("Returns the offset of the replication stream, and where the data has moved to."));
+        table.write(
+                "replication|fence",
+                arity(2),
+                since5(this::fence),
+                spec -> inAllGroups(spec)
+                        .check(ReplicationCommands::checkPlace)
+                        .help(
+                                "Refuses all further reads and writes, with an error that names the data's new place.",
+                                "place"));
         table.write(
                 "replication|unfence",
                 arity(1),
                 since5((context, command) -> readOnly.setFence(Fence.NONE)),
                 spec -> inAllGroups(spec).help("Serves clients again."));
-        table.write("replication|backlog", arity(2), this::setBacklog, spec -> inAllGroups(spec)
-                .check(ReplicationCommands::backlogBytes)
-                .help("Sets how much of the replication stream is kept for a follower that has to continue.", "size"));
+        table.write(
+                "replication|backlog",
+                arity(2),
+                this::setBacklog,
+                spec -> inAllGroups(spec)
+                        .check(ReplicationCommands::backlogBytes)
+                        .help(
+                                "Sets how much of the replication stream is kept for a follower that has to continue.",
+                                "size"));
         table.write(
                 PING,
                 arity(0),
                 since5((context, command) -> stream.ping(context, imports.sourceMillis())),
                 spec -> spec.flags("internal", "admin").help("Keeps the replication stream going; not for clients."));
-        table.write(GETACK, arity(0), this::requestAcknowledgements, spec -> spec.flags("internal", "admin")
-                .help("Asks the followers for their offsets; not for clients."));
-        table.write(STOP, arity(0), since5((context, command) -> stream.stop()), spec -> spec.flags("internal", "admin")
-                .help("Ends the replication stream of a restored backup; not for clients."));
+        table.write(
+                GETACK,
+                arity(0),
+                this::requestAcknowledgements,
+                spec -> spec.flags("internal", "admin").help("Asks the followers for their offsets; not for clients."));
+        table.write(
+                STOP,
+                arity(0),
+                since5((context, command) -> stream.stop()),
+                spec -> spec.flags("internal", "admin")
+                        .help("Ends the replication stream of a restored backup; not for clients."));
     }
 
     private static CommandSpec admin(CommandSpec spec) {

@@ -44,18 +44,29 @@ public final class GeoCommands {
                                 "[NX|XX]",
                                 "[CH]",
                                 "longitude latitude member ..."));
-        table.read("geopos", atLeast(1), this::geopos, spec -> spec.keys(1, 1, 1)
-                .help("Returns the longitude and latitude of members.", "key", "[member ...]"));
-        table.read("geohash", atLeast(1), this::geohash, spec -> spec.keys(1, 1, 1)
-                .help("Returns the places of members as geohashes.", "key", "[member ...]"));
-        table.read("geodist", atLeast(3), this::geodist, spec -> spec.keys(1, 1, 1)
-                .check(GeoCommands::unit)
-                .help(
-                        "Returns the distance between two members.",
-                        "key",
-                        "member1",
-                        "member2",
-                        "[" + DistanceUnits.SYNTAX + "]"));
+        table.read(
+                "geopos",
+                atLeast(1),
+                this::geopos,
+                spec -> spec.keys(1, 1, 1)
+                        .help("Returns the longitude and latitude of members.", "key", "[member ...]"));
+        table.read(
+                "geohash",
+                atLeast(1),
+                this::geohash,
+                spec -> spec.keys(1, 1, 1).help("Returns the places of members as geohashes.", "key", "[member ...]"));
+        table.read(
+                "geodist",
+                atLeast(3),
+                this::geodist,
+                spec -> spec.keys(1, 1, 1)
+                        .check(GeoCommands::unit)
+                        .help(
+                                "Returns the distance between two members.",
+                                "key",
+                                "member1",
+                                "member2",
+                                "[" + DistanceUnits.SYNTAX + "]"));
     }
 
     private static Command asZadd(Command geoadd) {

@@ -43,38 +43,55 @@ public final class GeoSearchCommands {
 
     public void declare(CommandTable.Builder table) {
         table.group("geo", "@geo");
-        table.read("geosearch", atLeast(6), this::read, spec -> spec.keys(1, 1, 1)
-                .help("Returns the members in a circle or a box.", "key", WHERE, SIZE, WHICH, DETAILS));
-        table.write("geosearchstore", atLeast(7), this::write, spec -> spec.keys(
-                        KeySpec.at(1).access("OW", "update"), KeySpec.at(2).access("RO", "access"))
-                .flags("denyoom")
-                .help(
-                        "Stores the members in a circle or a box.",
-                        "destination",
-                        "source",
-                        WHERE,
-                        SIZE,
-                        WHICH,
-                        "[STOREDIST]"));
+        table.read(
+                "geosearch",
+                atLeast(6),
+                this::read,
+                spec -> spec.keys(1, 1, 1)
+                        .help("Returns the members in a circle or a box.", "key", WHERE, SIZE, WHICH, DETAILS));
+        table.write(
+                "geosearchstore",
+                atLeast(7),
+                this::write,
+                spec -> spec.keys(
+                                KeySpec.at(1).access("OW", "update"),
+                                KeySpec.at(2).access("RO", "access"))
+                        .flags("denyoom")
+                        .help(
+                                "Stores the members in a circle or a box.",
+                                "destination",
+                                "source",
+                                WHERE,
+                                SIZE,
+                                WHICH,
+                                "[STOREDIST]"));
         declareRadius(table, "georadius", 5, "a place", "key longitude latitude radius");
         declareRadius(table, "georadiusbymember", 4, "a member", "key member radius");
     }
 
     private void declareRadius(CommandTable.Builder table, String name, int arguments, String center, String first) {
-        table.read(name + "_ro", atLeast(arguments), this::read, spec -> spec.keys(1, 1, 1)
-                .help("Returns the members near " + center + ".", first, DistanceUnits.SYNTAX, DETAILS, WHICH));
-        table.write(name, atLeast(arguments), this::write, spec -> spec.keys(
-                        KeySpec.at(1).access("RO", "access"),
-                        GeoSearchOptions.storeKeySpec(name, "STORE"),
-                        GeoSearchOptions.storeKeySpec(name, "STOREDIST"))
-                .flags("denyoom")
-                .help(
-                        "Returns or stores the members near " + center + ".",
-                        first,
-                        DistanceUnits.SYNTAX,
-                        DETAILS,
-                        WHICH,
-                        "[STORE key|STOREDIST key]"));
+        table.read(
+                name + "_ro",
+                atLeast(arguments),
+                this::read,
+                spec -> spec.keys(1, 1, 1)
+                        .help("Returns the members near " + center + ".", first, DistanceUnits.SYNTAX, DETAILS, WHICH));
+        table.write(
+                name,
+                atLeast(arguments),
+                this::write,
+                spec -> spec.keys(
+                                KeySpec.at(1).access("RO", "access"),
+                                GeoSearchOptions.storeKeySpec(name, "STORE"),
+                                GeoSearchOptions.storeKeySpec(name, "STOREDIST"))
+                        .flags("denyoom")
+                        .help(
+                                "Returns or stores the members near " + center + ".",
+                                first,
+                                DistanceUnits.SYNTAX,
+                                DETAILS,
+                                WHICH,
+                                "[STORE key|STOREDIST key]"));
     }
 
     private void read(ReadContext context, Command command, Reply reply) {

@@ -32,30 +32,52 @@ public final class HashCommands {
         declareSetters(table);
         declareCounters(table);
         table.write(
-                "hdel", atLeast(2), this::hdel, spec -> spec.keys(KeySpec.at(1).access("RW", "delete"))
+                "hdel",
+                atLeast(2),
+                this::hdel,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "delete"))
                         .flags("fast")
                         .help("Removes fields and returns how many there were.", "key", "field ..."));
-        table.write("hgetdel", atLeast(4), this::hgetdel, spec -> spec.keys(
-                        KeySpec.at(1).access("RW", "access", "delete"))
-                .flags("fast")
-                .help("Removes fields and returns their values.", "key", "FIELDS numfields", "field ..."));
-        table.read("hget", arity(2), this::hget, spec -> spec.keys(1, 1, 1)
-                .flags("fast")
-                .help("Returns the value of a field.", "key", "field"));
-        table.read("hmget", atLeast(2), this::hmget, spec -> spec.keys(1, 1, 1)
-                .flags("fast")
-                .help("Returns the values of several fields.", "key", "field ..."));
-        table.read("hexists", arity(2), this::hexists, spec -> spec.keys(
-                        KeySpec.at(1).access("RO"))
-                .flags("fast")
-                .help("Returns whether there is a field.", "key", "field"));
-        table.read("hstrlen", arity(2), this::hstrlen, spec -> spec.keys(
-                        KeySpec.at(1).access("RO"))
-                .flags("fast")
-                .help("Returns how long the value of a field is.", "key", "field"));
-        table.read("hlen", arity(1), this::hlen, spec -> spec.keys(KeySpec.at(1).access("RO"))
-                .flags("fast")
-                .help("Returns the number of fields.", "key"));
+        table.write(
+                "hgetdel",
+                atLeast(4),
+                this::hgetdel,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "access", "delete"))
+                        .flags("fast")
+                        .help("Removes fields and returns their values.", "key", "FIELDS numfields", "field ..."));
+        table.read(
+                "hget",
+                arity(2),
+                this::hget,
+                spec -> spec.keys(1, 1, 1).flags("fast").help("Returns the value of a field.", "key", "field"));
+        table.read(
+                "hmget",
+                atLeast(2),
+                this::hmget,
+                spec -> spec.keys(1, 1, 1)
+                        .flags("fast")
+                        .help("Returns the values of several fields.", "key", "field ..."));
+        table.read(
+                "hexists",
+                arity(2),
+                this::hexists,
+                spec -> spec.keys(KeySpec.at(1).access("RO"))
+                        .flags("fast")
+                        .help("Returns whether there is a field.", "key", "field"));
+        table.read(
+                "hstrlen",
+                arity(2),
+                this::hstrlen,
+                spec -> spec.keys(KeySpec.at(1).access("RO"))
+                        .flags("fast")
+                        .help("Returns how long the value of a field is.", "key", "field"));
+        table.read(
+                "hlen",
+                arity(1),
+                this::hlen,
+                spec -> spec.keys(KeySpec.at(1).access("RO"))
+                        .flags("fast")
+                        .help("Returns the number of fields.", "key"));
         declareListings(table);
     }
 
@@ -69,36 +91,61 @@ public final class HashCommands {
                         .flags("denyoom", "fast")
                         .check(HashCommands::checkFieldValuePairs)
                         .help("Sets the values of fields and returns how many are new.", "key", "field value ..."));
-        table.write("hmset", atLeast(3), this::hmset, spec -> spec.keys(updated)
-                .flags("denyoom", "fast")
-                .check(HashCommands::checkFieldValuePairs)
-                .help("Does the same as HSET, but returns OK.", "key", "field value ..."));
-        table.write("hsetnx", arity(3), this::hsetnx, spec -> spec.keys(
-                        KeySpec.at(1).access("RW", "insert"))
-                .flags("denyoom", "fast")
-                .help("Sets the value of a field if there is none.", "key", "field", "value"));
+        table.write(
+                "hmset",
+                atLeast(3),
+                this::hmset,
+                spec -> spec.keys(updated)
+                        .flags("denyoom", "fast")
+                        .check(HashCommands::checkFieldValuePairs)
+                        .help("Does the same as HSET, but returns OK.", "key", "field value ..."));
+        table.write(
+                "hsetnx",
+                arity(3),
+                this::hsetnx,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "insert"))
+                        .flags("denyoom", "fast")
+                        .help("Sets the value of a field if there is none.", "key", "field", "value"));
     }
 
     private void declareCounters(CommandTable.Builder table) {
-        table.write("hincrby", arity(3), this::hincrby, spec -> spec.keys(1, 1, 1)
-                .flags("denyoom", "fast")
-                .check(command -> command.integer(2))
-                .help("Increments the number in a field.", "key", "field", "increment"));
-        table.write("hincrbyfloat", arity(3), this::hincrbyfloat, spec -> spec.keys(1, 1, 1)
-                .flags("denyoom", "fast")
-                .check(HashCommands::increment)
-                .help("Adds a floating-point number to the number in a field.", "key", "field", "increment"));
+        table.write(
+                "hincrby",
+                arity(3),
+                this::hincrby,
+                spec -> spec.keys(1, 1, 1)
+                        .flags("denyoom", "fast")
+                        .check(command -> command.integer(2))
+                        .help("Increments the number in a field.", "key", "field", "increment"));
+        table.write(
+                "hincrbyfloat",
+                arity(3),
+                this::hincrbyfloat,
+                spec -> spec.keys(1, 1, 1)
+                        .flags("denyoom", "fast")
+                        .check(HashCommands::increment)
+                        .help("Adds a floating-point number to the number in a field.", "key", "field", "increment"));
     }
 
     private void declareListings(CommandTable.Builder table) {
-        table.read("hgetall", arity(1), this::hgetall, spec -> spec.keys(1, 1, 1)
-                .help("Returns all fields with their values.", "key"));
+        table.read(
+                "hgetall",
+                arity(1),
+                this::hgetall,
+                spec -> spec.keys(1, 1, 1).help("Returns all fields with their values.", "key"));
         table.read("hkeys", arity(1), this::hkeys, spec -> spec.keys(1, 1, 1).help("Returns all fields.", "key"));
-        table.read("hvals", arity(1), this::hvals, spec -> spec.keys(1, 1, 1)
-                .help("Returns the values of all fields.", "key"));
-        table.read("hrandfield", atLeast(1), this::hrandfield, spec -> spec.keys(1, 1, 1)
-                .check(command -> RandomSampler.check(command, "withvalues"))
-                .help("Returns random fields.", "key", "[count [WITHVALUES]]"));
+        table.read(
+                "hvals",
+                arity(1),
+                this::hvals,
+                spec -> spec.keys(1, 1, 1).help("Returns the values of all fields.", "key"));
+        table.read(
+                "hrandfield",
+                atLeast(1),
+                this::hrandfield,
+                spec -> spec.keys(1, 1, 1)
+                        .check(command -> RandomSampler.check(command, "withvalues"))
+                        .help("Returns random fields.", "key", "[count [WITHVALUES]]"));
     }
 
     private static void checkFieldValuePairs(Command hset) {

@@ -51,28 +51,39 @@ public final class HashFieldExpiryCommands {
         declareTtl(table, "hexpiretime", ExpiryOption.EXAT, "Returns the Unix time at which fields expire.");
         declareTtl(table, "hpexpiretime", ExpiryOption.PXAT, "Returns the Unix time in ms at which fields expire.");
         KeySpec updated = KeySpec.at(1).access("RW", "update");
-        table.write("hpersist", atLeast(4), this::hpersist, spec -> spec.keys(updated)
-                .flags("fast")
-                .help("Removes the TTL of fields.", "key", FIELDS, "field ..."));
-        table.write("hgetex", atLeast(4), this::hgetex, spec -> spec.keys(
-                        KeySpec.at(1).access("RW", "access", "update"))
-                .flags("fast")
-                .help(
-                        "Returns the values of fields and changes their TTL.",
-                        "key",
-                        EXPIRY_OPTIONS + "PERSIST]",
-                        FIELDS,
-                        "field ..."));
-        table.write("hsetex", atLeast(5), this::hsetex, spec -> spec.keys(updated)
-                .flags("denyoom", "fast")
-                .check(command -> HashFieldArguments.ofHsetex(command, 0))
-                .help(
-                        "Sets the values of fields and their TTL.",
-                        "key",
-                        "[FNX|FXX]",
-                        EXPIRY_OPTIONS + "KEEPTTL]",
-                        FIELDS,
-                        "field value ..."));
+        table.write(
+                "hpersist",
+                atLeast(4),
+                this::hpersist,
+                spec -> spec.keys(updated)
+                        .flags("fast")
+                        .help("Removes the TTL of fields.", "key", FIELDS, "field ..."));
+        table.write(
+                "hgetex",
+                atLeast(4),
+                this::hgetex,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "access", "update"))
+                        .flags("fast")
+                        .help(
+                                "Returns the values of fields and changes their TTL.",
+                                "key",
+                                EXPIRY_OPTIONS + "PERSIST]",
+                                FIELDS,
+                                "field ..."));
+        table.write(
+                "hsetex",
+                atLeast(5),
+                this::hsetex,
+                spec -> spec.keys(updated)
+                        .flags("denyoom", "fast")
+                        .check(command -> HashFieldArguments.ofHsetex(command, 0))
+                        .help(
+                                "Sets the values of fields and their TTL.",
+                                "key",
+                                "[FNX|FXX]",
+                                EXPIRY_OPTIONS + "KEEPTTL]",
+                                FIELDS,
+                                "field value ..."));
     }
 
     private void declareExpire(CommandTable.Builder table, String name, ExpiryOption unit, String time, String help) {
@@ -87,8 +98,10 @@ public final class HashFieldExpiryCommands {
 
     private void declareTtl(CommandTable.Builder table, String name, ExpiryOption unit, String help) {
         table.read(
-                name, atLeast(4), (context, command, reply) -> httl(context, command, reply, unit), spec -> spec.keys(
-                                KeySpec.at(1).access("RO", "access"))
+                name,
+                atLeast(4),
+                (context, command, reply) -> httl(context, command, reply, unit),
+                spec -> spec.keys(KeySpec.at(1).access("RO", "access"))
                         .flags("fast")
                         .help(help, "key", FIELDS, "field ..."));
     }

@@ -35,7 +35,10 @@ public final class DatabaseCommands {
     public void declare(CommandTable.Builder table) {
         table.group("generic", "@keyspace");
         table.write(
-                "move", arity(2), this::move, spec -> spec.keys(KeySpec.at(1).access("RW", "access", "update"))
+                "move",
+                arity(2),
+                this::move,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "access", "update"))
                         .flags(
                                 "denyoom",
                                 "fast") // Unlike in Redis, MOVE needs memory, because it copies the elements of a large
@@ -43,15 +46,25 @@ public final class DatabaseCommands {
                         .check(command -> NumericArguments.database(command, 1))
                         .help("Moves a key to another database, unless that has one of this name.", "key", "db"));
         table.group("server", "@keyspace");
-        table.write("swapdb", arity(2), this::swap, spec -> spec.flags("fast")
-                .categories("@dangerous")
-                .check(DatabaseCommands::checkSwap)
-                .help("Exchanges the keys of two databases.", "index1", "index2"));
+        table.write(
+                "swapdb",
+                arity(2),
+                this::swap,
+                spec -> spec.flags("fast")
+                        .categories("@dangerous")
+                        .check(DatabaseCommands::checkSwap)
+                        .help("Exchanges the keys of two databases.", "index1", "index2"));
         table.group("server");
-        table.write("config-set", atLeast(2), this::configure, spec -> spec.flags("internal", "admin")
-                .check(ReplicatedSettings.DEFAULT::with)
-                .flags("audit")
-                .help("What CONFIG SET of settings that all nodes share becomes in the log.", "name value ..."));
+        table.write(
+                "config-set",
+                atLeast(2),
+                this::configure,
+                spec -> spec.flags("internal", "admin")
+                        .check(ReplicatedSettings.DEFAULT::with)
+                        .flags("audit")
+                        .help(
+                                "What CONFIG SET of settings that all nodes share becomes in the log.",
+                                "name value ..."));
     }
 
     static CommandException sameObjectError() {

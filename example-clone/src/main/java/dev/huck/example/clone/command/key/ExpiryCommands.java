@@ -43,10 +43,13 @@ public final class ExpiryCommands {
                 ExpiryOption.PXAT,
                 "Sets the time at which a key expires.",
                 "unix-time-milliseconds");
-        table.write("persist", arity(1), this::persist, spec -> spec.keys(
-                        KeySpec.at(1).access("RW", "update"))
-                .flags("fast")
-                .help("Removes the expiry of a key.", "key"));
+        table.write(
+                "persist",
+                arity(1),
+                this::persist,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "update"))
+                        .flags("fast")
+                        .help("Removes the expiry of a key.", "key"));
         declare(
                 table,
                 "ttl",
@@ -67,8 +70,10 @@ public final class ExpiryCommands {
 
     private void declare(CommandTable.Builder table, String name, ExpiryOption time, String help, String argument) {
         table.write(
-                name, atLeast(2), (context, command, reply) -> expire(context, command, reply, time), spec -> spec.keys(
-                                KeySpec.at(1).access("RW", "update"))
+                name,
+                atLeast(2),
+                (context, command, reply) -> expire(context, command, reply, time),
+                spec -> spec.keys(KeySpec.at(1).access("RW", "update"))
                         .flags("fast")
                         .check(command -> check(command, time))
                         .help(help, "key", argument, "[NX|XX|GT|LT]"));

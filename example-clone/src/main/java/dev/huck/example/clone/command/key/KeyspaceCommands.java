@@ -32,31 +32,51 @@ public final class KeyspaceCommands {
 
     public void declare(CommandTable.Builder table) {
         table.group("generic", "@keyspace");
-        table.write("del", atLeast(1), this::del, spec -> spec.keys(
-                        KeySpec.range(1, -1, 1).access("RM", "delete"))
-                .tips("request_policy:multi_shard", "response_policy:agg_sum")
-                .help("Deletes keys and returns how many existed.", "key ..."));
-        table.write("unlink", atLeast(1), this::del, spec -> spec.keys(
-                        KeySpec.range(1, -1, 1).access("RM", "delete"))
-                .flags("fast")
-                .tips("request_policy:multi_shard", "response_policy:agg_sum")
-                .help("Does the same as DEL, which never takes long either.", "key ..."));
-        table.read("exists", atLeast(1), this::exists, spec -> spec.keys(
-                        KeySpec.range(1, -1, 1).access("RO"))
-                .flags("fast")
-                .tips("request_policy:multi_shard", "response_policy:agg_sum")
-                .help("Returns how many of the keys exist.", "key ..."));
-        table.read("touch", atLeast(1), this::touch, spec -> spec.keys(
-                        KeySpec.range(1, -1, 1).access("RO"))
-                .flags("fast")
-                .tips("request_policy:multi_shard", "response_policy:agg_sum")
-                .help("Counts as a use of keys, and returns how many exist.", "key ..."));
-        table.read("type", arity(1), this::type, spec -> spec.keys(KeySpec.at(1).access("RO"))
-                .flags("fast")
-                .help("Returns the type of the value of a key.", "key"));
-        table.read("keys", arity(1), this::keys, spec -> spec.categories("@dangerous")
-                .tips("request_policy:all_shards")
-                .help("Returns the keys that match a pattern, sorted.", "pattern"));
+        table.write(
+                "del",
+                atLeast(1),
+                this::del,
+                spec -> spec.keys(KeySpec.range(1, -1, 1).access("RM", "delete"))
+                        .tips("request_policy:multi_shard", "response_policy:agg_sum")
+                        .help("Deletes keys and returns how many existed.", "key ..."));
+        table.write(
+                "unlink",
+                atLeast(1),
+                this::del,
+                spec -> spec.keys(KeySpec.range(1, -1, 1).access("RM", "delete"))
+                        .flags("fast")
+                        .tips("request_policy:multi_shard", "response_policy:agg_sum")
+                        .help("Does the same as DEL, which never takes long either.", "key ..."));
+        table.read(
+                "exists",
+                atLeast(1),
+                this::exists,
+                spec -> spec.keys(KeySpec.range(1, -1, 1).access("RO"))
+                        .flags("fast")
+                        .tips("request_policy:multi_shard", "response_policy:agg_sum")
+                        .help("Returns how many of the keys exist.", "key ..."));
+        table.read(
+                "touch",
+                atLeast(1),
+                this::touch,
+                spec -> spec.keys(KeySpec.range(1, -1, 1).access("RO"))
+                        .flags("fast")
+                        .tips("request_policy:multi_shard", "response_policy:agg_sum")
+                        .help("Counts as a use of keys, and returns how many exist.", "key ..."));
+        table.read(
+                "type",
+                arity(1),
+                this::type,
+                spec -> spec.keys(KeySpec.at(1).access("RO"))
+                        .flags("fast")
+                        .help("Returns the type of the value of a key.", "key"));
+        table.read(
+                "keys",
+                arity(1),
+                this::keys,
+                spec -> spec.categories("@dangerous")
+                        .tips("request_policy:all_shards")
+                        .help("Returns the keys that match a pattern, sorted.", "pattern"));
         table.read(
                 "randomkey",
                 arity(0),
@@ -64,20 +84,31 @@ public final class KeyspaceCommands {
                 spec -> spec.tips("request_policy:all_shards", "response_policy:random")
                         .help("Returns any key."));
         table.group("server", "@keyspace");
-        table.read("dbsize", arity(0), (context, command, reply) -> reply.integer(database.size()), spec -> spec.flags(
-                        "fast")
-                .tips("request_policy:all_shards", "response_policy:agg_sum")
-                .help("Returns the number of keys."));
-        table.write("flushall", atLeast(0), this::flushAll, spec -> spec.categories("@dangerous")
-                .check(KeyspaceCommands::checkFlushOptions)
-                .tips("request_policy:all_shards", "response_policy:all_succeeded")
-                .flags("audit")
-                .help("Deletes the keys of all databases.", "[ASYNC|SYNC]"));
-        table.write("flushdb", atLeast(0), this::flush, spec -> spec.categories("@dangerous")
-                .check(KeyspaceCommands::checkFlushOptions)
-                .tips("request_policy:all_shards", "response_policy:all_succeeded")
-                .flags("audit")
-                .help("Deletes the keys of the selected database.", "[ASYNC|SYNC]"));
+        table.read(
+                "dbsize",
+                arity(0),
+                (context, command, reply) -> reply.integer(database.size()),
+                spec -> spec.flags("fast")
+                        .tips("request_policy:all_shards", "response_policy:agg_sum")
+                        .help("Returns the number of keys."));
+        table.write(
+                "flushall",
+                atLeast(0),
+                this::flushAll,
+                spec -> spec.categories("@dangerous")
+                        .check(KeyspaceCommands::checkFlushOptions)
+                        .tips("request_policy:all_shards", "response_policy:all_succeeded")
+                        .flags("audit")
+                        .help("Deletes the keys of all databases.", "[ASYNC|SYNC]"));
+        table.write(
+                "flushdb",
+                atLeast(0),
+                this::flush,
+                spec -> spec.categories("@dangerous")
+                        .check(KeyspaceCommands::checkFlushOptions)
+                        .tips("request_policy:all_shards", "response_policy:all_succeeded")
+                        .flags("audit")
+                        .help("Deletes the keys of the selected database.", "[ASYNC|SYNC]"));
     }
 
     /** Validates the options of a flush. {@code ASYNC} and {@code SYNC} are both accepted and behave the same. */

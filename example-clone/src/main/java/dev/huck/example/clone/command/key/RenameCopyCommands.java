@@ -44,11 +44,16 @@ public final class RenameCopyCommands {
                                 KeySpec.at(2).access("OW", "insert"))
                         .flags("fast")
                         .help("Renames a key if there is no other one of that name.", "key", "newkey"));
-        table.write("copy", atLeast(2), this::copy, spec -> spec.keys(
-                        KeySpec.at(1).access("RO", "access"), KeySpec.at(2).access("OW", "update"))
-                .flags("denyoom")
-                .check(command -> CopyOptions.of(command, 0))
-                .help("Copies a value to another key.", "source", "destination", "[DB db]", "[REPLACE]"));
+        table.write(
+                "copy",
+                atLeast(2),
+                this::copy,
+                spec -> spec.keys(
+                                KeySpec.at(1).access("RO", "access"),
+                                KeySpec.at(2).access("OW", "update"))
+                        .flags("denyoom")
+                        .check(command -> CopyOptions.of(command, 0))
+                        .help("Copies a value to another key.", "source", "destination", "[DB db]", "[REPLACE]"));
     }
 
     private void rename(WriteContext context, Command command, Reply reply, boolean replaces) {

@@ -34,9 +34,13 @@ public final class ScanCommands {
 
     public void declare(CommandTable.Builder table) {
         table.group("generic", "@keyspace");
-        table.read("scan", atLeast(1), this::scan, spec -> spec.check(command -> ScanOptions.of(command, 0))
-                .tips("request_policy:cursor")
-                .help("Returns some keys, and a cursor for the next ones.", OPTIONS));
+        table.read(
+                "scan",
+                atLeast(1),
+                this::scan,
+                spec -> spec.check(command -> ScanOptions.of(command, 0))
+                        .tips("request_policy:cursor")
+                        .help("Returns some keys, and a cursor for the next ones.", OPTIONS));
         declare(
                 table,
                 "hscan",
@@ -62,8 +66,10 @@ public final class ScanCommands {
             syntax.add("[NOVALUES]");
         }
         table.read(
-                name, atLeast(2), (context, command, reply) -> scan(context, command, reply, kind), spec -> spec.keys(
-                                KeySpec.at(1).access("RO", "access"))
+                name,
+                atLeast(2),
+                (context, command, reply) -> scan(context, command, reply, kind),
+                spec -> spec.keys(KeySpec.at(1).access("RO", "access"))
                         .check(command -> ScanOptions.cursor(
                                 command,
                                 1)) // Only the cursor is checked here, because the other options are ignored if the key

@@ -16,7 +16,12 @@ import org.jspecify.annotations.Nullable;
  * @param type the data type that keys must have; null for any type
  * @param omitsValues whether {@code HSCAN} returns only the fields
  */
-record ScanOptions(long cursor, KeyPattern pattern, long count, @Nullable String type, boolean omitsValues) {
+record ScanOptions(
+        long cursor,
+        KeyPattern pattern,
+        long count,
+        @Nullable String type,
+        boolean omitsValues) {
     private static final Pattern CURSOR = Pattern.compile("|[+-]?\\d+");
 
     static ScanOptions of(Command scan, int at) {

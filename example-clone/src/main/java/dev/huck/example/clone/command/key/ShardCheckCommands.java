@@ -66,10 +66,16 @@ public final class ShardCheckCommands {
                     proposedAt.clear();
                 }),
                 spec -> admin(spec).help("Forgets the findings, and checks the commands at all nodes from now on."));
-        table.write("shardcheck|stop", arity(1), write(command -> check.stop()), spec -> admin(spec)
-                .help("Ends the check."));
-        table.read("shardcheck|report", arity(1), this::report, spec -> admin(spec)
-                .help("Returns the findings, with an example of each."));
+        table.write(
+                "shardcheck|stop",
+                arity(1),
+                write(command -> check.stop()),
+                spec -> admin(spec).help("Ends the check."));
+        table.read(
+                "shardcheck|report",
+                arity(1),
+                this::report,
+                spec -> admin(spec).help("Returns the findings, with an example of each."));
         table.write(
                 FINDING,
                 arity(2),

@@ -66,23 +66,30 @@ public final class SortCommand {
 
     public void declare(CommandTable.Builder table) {
         table.group("generic", "@set", "@sortedset", "@list");
-        table.write("sort", atLeast(1), this::sort, spec -> spec.keys(
-                        KeySpec.at(1).access("RO", "access"),
-                        PATTERN_KEY_SPECS[0],
-                        PATTERN_KEY_SPECS[1],
-                        KeySpec.after("STORE", -2, 0, 0).access("OW", "update"))
-                .flags("denyoom", "movablekeys")
-                .categories("@dangerous")
-                .check(command -> SortOptions.of(command, true))
-                .help("Returns or stores the elements of a list, set or sorted set in order.", SYNTAX));
-        table.read("sort_ro", atLeast(1), this::read, spec -> spec.keys(
-                        KeySpec.at(1).access("RO", "access"), PATTERN_KEY_SPECS[0], PATTERN_KEY_SPECS[1])
-                .flags("movablekeys")
-                .categories("@dangerous")
-                .check(command -> SortOptions.of(command, false))
-                .help(
-                        "Returns the elements of a list, set or sorted set in order.",
-                        Arrays.copyOf(SYNTAX, SYNTAX.length - 1)));
+        table.write(
+                "sort",
+                atLeast(1),
+                this::sort,
+                spec -> spec.keys(
+                                KeySpec.at(1).access("RO", "access"),
+                                PATTERN_KEY_SPECS[0],
+                                PATTERN_KEY_SPECS[1],
+                                KeySpec.after("STORE", -2, 0, 0).access("OW", "update"))
+                        .flags("denyoom", "movablekeys")
+                        .categories("@dangerous")
+                        .check(command -> SortOptions.of(command, true))
+                        .help("Returns or stores the elements of a list, set or sorted set in order.", SYNTAX));
+        table.read(
+                "sort_ro",
+                atLeast(1),
+                this::read,
+                spec -> spec.keys(KeySpec.at(1).access("RO", "access"), PATTERN_KEY_SPECS[0], PATTERN_KEY_SPECS[1])
+                        .flags("movablekeys")
+                        .categories("@dangerous")
+                        .check(command -> SortOptions.of(command, false))
+                        .help(
+                                "Returns the elements of a list, set or sorted set in order.",
+                                Arrays.copyOf(SYNTAX, SYNTAX.length - 1)));
     }
 
     /** The parsed options of {@code SORT}. Of conflicting options, the last one wins. */

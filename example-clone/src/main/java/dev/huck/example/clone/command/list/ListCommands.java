@@ -38,18 +38,32 @@ public final class ListCommands {
         declarePush(table, "rpushx", false, false, "Appends elements to a list that exists.");
         declarePop(table, "lpop", true, "Removes and returns the first elements of a list.");
         declarePop(table, "rpop", false, "Removes and returns the last elements of a list.");
-        table.read("llen", arity(1), this::llen, spec -> spec.keys(KeySpec.at(1).access("RO"))
-                .flags("fast")
-                .help("Returns the number of elements of a list.", "key"));
-        table.read("lrange", arity(3), this::lrange, spec -> spec.keys(1, 1, 1)
-                .check(ListCommands::checkRange)
-                .help("Returns the elements from one position to another.", "key", "start", "stop"));
+        table.read(
+                "llen",
+                arity(1),
+                this::llen,
+                spec -> spec.keys(KeySpec.at(1).access("RO"))
+                        .flags("fast")
+                        .help("Returns the number of elements of a list.", "key"));
+        table.read(
+                "lrange",
+                arity(3),
+                this::lrange,
+                spec -> spec.keys(1, 1, 1)
+                        .check(ListCommands::checkRange)
+                        .help("Returns the elements from one position to another.", "key", "start", "stop"));
         table.write(
-                "lrem", arity(3), this::lrem, spec -> spec.keys(KeySpec.at(1).access("RW", "delete"))
+                "lrem",
+                arity(3),
+                this::lrem,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "delete"))
                         .check(command -> command.integer(1))
                         .help("Removes elements that are equal to another.", "key", "count", "element"));
         table.write(
-                "ltrim", arity(3), this::ltrim, spec -> spec.keys(KeySpec.at(1).access("RW", "delete"))
+                "ltrim",
+                arity(3),
+                this::ltrim,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "delete"))
                         .check(ListCommands::checkRange)
                         .help("Removes all elements but those from one position to another.", "key", "start", "stop"));
     }
@@ -66,8 +80,10 @@ public final class ListCommands {
 
     private void declarePop(CommandTable.Builder table, String name, boolean atLeft, String help) {
         table.write(
-                name, atLeast(1), (context, command, reply) -> pop(context, command, reply, atLeft), spec -> spec.keys(
-                                KeySpec.at(1).access("RW", "access", "delete"))
+                name,
+                atLeast(1),
+                (context, command, reply) -> pop(context, command, reply, atLeft),
+                spec -> spec.keys(KeySpec.at(1).access("RW", "access", "delete"))
                         .flags("fast")
                         .check(ListCommands::count)
                         .help(help, "key", "[count]"));

@@ -31,26 +31,39 @@ public final class ListIndexCommands {
 
     public void declare(CommandTable.Builder table) {
         table.group("list", "@list");
-        table.read("lindex", arity(2), this::lindex, spec -> spec.keys(1, 1, 1)
-                .help("Returns the element at a position.", "key", "index"));
-        table.read("lpos", atLeast(2), this::lpos, spec -> spec.keys(1, 1, 1)
-                .check(ListSearch::of)
-                .help(
-                        "Returns where an element is.",
-                        "key",
-                        "element",
-                        "[RANK rank]",
-                        "[COUNT count]",
-                        "[MAXLEN len]"));
+        table.read(
+                "lindex",
+                arity(2),
+                this::lindex,
+                spec -> spec.keys(1, 1, 1).help("Returns the element at a position.", "key", "index"));
+        table.read(
+                "lpos",
+                atLeast(2),
+                this::lpos,
+                spec -> spec.keys(1, 1, 1)
+                        .check(ListSearch::of)
+                        .help(
+                                "Returns where an element is.",
+                                "key",
+                                "element",
+                                "[RANK rank]",
+                                "[COUNT count]",
+                                "[MAXLEN len]"));
         table.write(
-                "lset", arity(3), this::lset, spec -> spec.keys(KeySpec.at(1).access("RW", "update"))
+                "lset",
+                arity(3),
+                this::lset,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "update"))
                         .flags("denyoom")
                         .help("Replaces the element at a position.", "key", "index", "element"));
-        table.write("linsert", arity(4), this::linsert, spec -> spec.keys(
-                        KeySpec.at(1).access("RW", "insert"))
-                .flags("denyoom")
-                .check(ListIndexCommands::isAfter)
-                .help("Inserts an element beside another.", "key", "BEFORE|AFTER", "pivot", "element"));
+        table.write(
+                "linsert",
+                arity(4),
+                this::linsert,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "insert"))
+                        .flags("denyoom")
+                        .check(ListIndexCommands::isAfter)
+                        .help("Inserts an element beside another.", "key", "BEFORE|AFTER", "pivot", "element"));
     }
 
     private void lindex(ReadContext context, Command command, Reply reply) {

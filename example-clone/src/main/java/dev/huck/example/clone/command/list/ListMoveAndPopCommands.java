@@ -98,25 +98,31 @@ public final class ListMoveAndPopCommands {
         pushBackLeft.declare(table);
         pushBackRight.declare(table);
         MultiPopHandlers many = new MultiPopHandlers(blocking, KIND, "left", "right", this::takeMany);
-        table.write("lmpop", atLeast(3), many::pop, spec -> spec.keys(
-                        KeySpec.counted(1).access("RW", "access", "delete"))
-                .check(many::check)
-                .help(
-                        "Removes and returns elements of the first list that has any.",
-                        "numkeys",
-                        "key ...",
-                        "LEFT|RIGHT",
-                        "[COUNT count]"));
-        table.blocking("blmpop", atLeast(4), many::popOrBlock, spec -> spec.keys(
-                        KeySpec.counted(2).access("RW", "access", "delete"))
-                .check(many::checkBlocking)
-                .help(
-                        "Does the same as LMPOP, or waits for an element.",
-                        "timeout",
-                        "numkeys",
-                        "key ...",
-                        "LEFT|RIGHT",
-                        "[COUNT count]"));
+        table.write(
+                "lmpop",
+                atLeast(3),
+                many::pop,
+                spec -> spec.keys(KeySpec.counted(1).access("RW", "access", "delete"))
+                        .check(many::check)
+                        .help(
+                                "Removes and returns elements of the first list that has any.",
+                                "numkeys",
+                                "key ...",
+                                "LEFT|RIGHT",
+                                "[COUNT count]"));
+        table.blocking(
+                "blmpop",
+                atLeast(4),
+                many::popOrBlock,
+                spec -> spec.keys(KeySpec.counted(2).access("RW", "access", "delete"))
+                        .check(many::checkBlocking)
+                        .help(
+                                "Does the same as LMPOP, or waits for an element.",
+                                "timeout",
+                                "numkeys",
+                                "key ...",
+                                "LEFT|RIGHT",
+                                "[COUNT count]"));
         table.blocking(
                 "blmove",
                 arity(5),

@@ -54,9 +54,13 @@ public final class KeyEvictor {
 
     public void declare(CommandTable.Builder table) {
         table.group("server");
-        table.write(RecentlyReadKeys.COMMAND, atLeast(3), this::recordReads, spec -> spec.flags("internal", "admin")
-                .check(KeyEvictor::checkReads)
-                .help("Notes the keys that a node's clients have read; not for clients.", "db key count ..."));
+        table.write(
+                RecentlyReadKeys.COMMAND,
+                atLeast(3),
+                this::recordReads,
+                spec -> spec.flags("internal", "admin")
+                        .check(KeyEvictor::checkReads)
+                        .help("Notes the keys that a node's clients have read; not for clients.", "db key count ..."));
     }
 
     /** Sets the command table, whose {@code denyoom} flags mark the commands that need memory. */

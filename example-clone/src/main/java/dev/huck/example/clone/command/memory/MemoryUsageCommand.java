@@ -21,10 +21,13 @@ public final class MemoryUsageCommand {
 
     public void declare(CommandTable.Builder table) {
         table.group("server").container("memory", "Shows how much memory is used.");
-        table.read("memory|usage", arity(2, 4), this::usage, spec -> spec.keys(
-                        KeySpec.at(2).access("RO"))
-                .check(MemoryUsageCommand::checkSamples)
-                .help("Returns roughly how many bytes a key and its value take.", "key", "[SAMPLES count]"));
+        table.read(
+                "memory|usage",
+                arity(2, 4),
+                this::usage,
+                spec -> spec.keys(KeySpec.at(2).access("RO"))
+                        .check(MemoryUsageCommand::checkSamples)
+                        .help("Returns roughly how many bytes a key and its value take.", "key", "[SAMPLES count]"));
     }
 
     /** Validates the {@code SAMPLES} option, which has no effect because all elements are counted. */

@@ -37,29 +37,56 @@ final class FunctionCommands {
 
     void declare(CommandTable.Builder table) {
         table.container("function", "Commands for libraries of functions.");
-        table.write("function|load", atLeast(2), this::load, spec -> spec.flags("denyoom", "noscript")
-                .check(FunctionCommands::checkLoad)
-                .help("Adds a library, and returns its name.", "[REPLACE]", "function-code"));
-        table.write("function|delete", arity(2), this::delete, spec -> spec.flags("noscript")
-                .help("Removes a library.", "library-name"));
-        table.write("function|flush", atLeast(1), this::flush, spec -> spec.flags("noscript")
-                .check(FunctionCommands::checkFlush)
-                .help("Removes all libraries.", "[ASYNC|SYNC]"));
-        table.read("function|list", atLeast(1), this::list, spec -> CommandSpec.of("function|list", atLeast(1))
-                .flags("noscript")
-                .help("Returns the libraries.", "[LIBRARYNAME library-name-pattern]", "[WITHCODE]"));
-        table.read("function|stats", arity(1), this::stats, spec -> CommandSpec.of("function|stats", arity(1))
-                .flags("noscript", "allow_busy")
-                .help("Returns how many libraries and functions there are."));
-        table.read("function|dump", arity(1), this::dump, spec -> CommandSpec.of("function|dump", arity(1))
-                .flags("noscript")
-                .help("Returns all libraries as bytes for FUNCTION RESTORE."));
-        table.write("function|restore", atLeast(2), this::restore, spec -> spec.flags("denyoom", "noscript")
-                .check(FunctionCommands::checkRestore)
-                .help(
-                        "Adds the libraries that FUNCTION DUMP has returned.",
-                        "serialized-value",
-                        "[FLUSH|APPEND|REPLACE]"));
+        table.write(
+                "function|load",
+                atLeast(2),
+                this::load,
+                spec -> spec.flags("denyoom", "noscript")
+                        .check(FunctionCommands::checkLoad)
+                        .help("Adds a library, and returns its name.", "[REPLACE]", "function-code"));
+        table.write(
+                "function|delete",
+                arity(2),
+                this::delete,
+                spec -> spec.flags("noscript").help("Removes a library.", "library-name"));
+        table.write(
+                "function|flush",
+                atLeast(1),
+                this::flush,
+                spec -> spec.flags("noscript")
+                        .check(FunctionCommands::checkFlush)
+                        .help("Removes all libraries.", "[ASYNC|SYNC]"));
+        table.read(
+                "function|list",
+                atLeast(1),
+                this::list,
+                spec -> CommandSpec.of("function|list", atLeast(1))
+                        .flags("noscript")
+                        .help("Returns the libraries.", "[LIBRARYNAME library-name-pattern]", "[WITHCODE]"));
+        table.read(
+                "function|stats",
+                arity(1),
+                this::stats,
+                spec -> CommandSpec.of("function|stats", arity(1))
+                        .flags("noscript", "allow_busy")
+                        .help("Returns how many libraries and functions there are."));
+        table.read(
+                "function|dump",
+                arity(1),
+                this::dump,
+                spec -> CommandSpec.of("function|dump", arity(1))
+                        .flags("noscript")
+                        .help("Returns all libraries as bytes for FUNCTION RESTORE."));
+        table.write(
+                "function|restore",
+                atLeast(2),
+                this::restore,
+                spec -> spec.flags("denyoom", "noscript")
+                        .check(FunctionCommands::checkRestore)
+                        .help(
+                                "Adds the libraries that FUNCTION DUMP has returned.",
+                                "serialized-value",
+                                "[FLUSH|APPEND|REPLACE]"));
         table.local(
                 "function|kill",
                 arity(1),

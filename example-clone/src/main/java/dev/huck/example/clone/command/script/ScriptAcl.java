@@ -52,14 +52,18 @@ public final class ScriptAcl {
 
     void declare(CommandTable.Builder table) {
         // Like EVAL, this command lacks the write flag.
-        table.write(AS, atLeast(2), this::run, spec -> CommandSpec.of(AS, atLeast(2), "internal", "may_grow")
-                .keys(KeySpec.counted(4).access("RW", "access", "update"))
-                .check(this::checkCarried)
-                .help(
-                        "What the script of a user with limited rights becomes in the log; not for clients.",
-                        "user",
-                        "command",
-                        "[word ...]"));
+        table.write(
+                AS,
+                atLeast(2),
+                this::run,
+                spec -> CommandSpec.of(AS, atLeast(2), "internal", "may_grow")
+                        .keys(KeySpec.counted(4).access("RW", "access", "update"))
+                        .check(this::checkCarried)
+                        .help(
+                                "What the script of a user with limited rights becomes in the log; not for clients.",
+                                "user",
+                                "command",
+                                "[word ...]"));
     }
 
     /** Sets the table that contains the commands which run scripts. */
@@ -98,13 +102,12 @@ public final class ScriptAcl {
         if (permission != WriteContext.Permission.GRANTED && !CommandVersionGate.isBeforeRedis74(context)) {
             throw new CommandException("ERR ACL failure in script: " + denial(permission, command));
         }
-        String missing =
-                switch (permission) {
-                    case GRANTED -> null;
-                    case COMMAND_DENIED, UNKNOWN_COMMAND -> "run this command or subcommand";
-                    case KEY_DENIED -> "access at least one of the keys mentioned in the command arguments";
-                    case CHANNEL_DENIED -> "publish to the channel mentioned in the command";
-                };
+        String missing = switch (permission) {
+            case GRANTED -> null;
+            case COMMAND_DENIED, UNKNOWN_COMMAND -> "run this command or subcommand";
+            case KEY_DENIED -> "access at least one of the keys mentioned in the command arguments";
+            case CHANNEL_DENIED -> "publish to the channel mentioned in the command";
+        };
         if (missing != null) {
             throw new CommandException(DENIED + missing);
         }

@@ -77,17 +77,29 @@ public final class ScriptCommands {
         user.declare(table);
         shardPort.declare(table);
         table.container("script", "Commands for the scripts that the nodes know.");
-        table.write("script|load", arity(2), this::load, spec -> CommandSpec.of("script|load", arity(2))
-                .flags("noscript", "stale")
-                .help("Lets the nodes know a script, and returns its SHA1.", "script"));
-        table.write("script|exists", atLeast(2), this::exists, spec -> CommandSpec.of("script|exists", atLeast(2))
-                .flags("noscript")
-                .tips("request_policy:all_copies", "response_policy:agg_min")
-                .help("Tells which scripts the nodes know.", "sha1 ..."));
-        table.write("script|flush", arity(1, 2), this::flush, spec -> CommandSpec.of("script|flush", arity(1, 2))
-                .flags("noscript")
-                .check(ScriptSyntax::checkFlush)
-                .help("Lets the nodes forget all scripts.", "[ASYNC|SYNC]"));
+        table.write(
+                "script|load",
+                arity(2),
+                this::load,
+                spec -> CommandSpec.of("script|load", arity(2))
+                        .flags("noscript", "stale")
+                        .help("Lets the nodes know a script, and returns its SHA1.", "script"));
+        table.write(
+                "script|exists",
+                atLeast(2),
+                this::exists,
+                spec -> CommandSpec.of("script|exists", atLeast(2))
+                        .flags("noscript")
+                        .tips("request_policy:all_copies", "response_policy:agg_min")
+                        .help("Tells which scripts the nodes know.", "sha1 ..."));
+        table.write(
+                "script|flush",
+                arity(1, 2),
+                this::flush,
+                spec -> CommandSpec.of("script|flush", arity(1, 2))
+                        .flags("noscript")
+                        .check(ScriptSyntax::checkFlush)
+                        .help("Lets the nodes forget all scripts.", "[ASYNC|SYNC]"));
         table.local(
                 "script|kill",
                 arity(1),

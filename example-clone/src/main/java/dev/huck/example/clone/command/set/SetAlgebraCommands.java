@@ -36,10 +36,17 @@ public final class SetAlgebraCommands {
         declare(table, "sinter", sets -> intersection(sets, 0), "the members that are in each of several sets");
         declare(table, "sunion", this::union, "the members of several sets");
         declare(table, "sdiff", this::difference, "the members of the first set that are in no other one");
-        table.read("sintercard", atLeast(2), this::sintercard, spec -> spec.keys(
-                        KeySpec.counted(1).access("RO", "access"))
-                .check(command -> NumKeysArgument.of(command, 0).limit(command))
-                .help("Returns how many members are in each of several sets.", "numkeys", "key ...", "[LIMIT limit]"));
+        table.read(
+                "sintercard",
+                atLeast(2),
+                this::sintercard,
+                spec -> spec.keys(KeySpec.counted(1).access("RO", "access"))
+                        .check(command -> NumKeysArgument.of(command, 0).limit(command))
+                        .help(
+                                "Returns how many members are in each of several sets.",
+                                "numkeys",
+                                "key ...",
+                                "[LIMIT limit]"));
     }
 
     private void declare(

@@ -37,35 +37,62 @@ public final class SetCommands {
     public void declare(CommandTable.Builder table) {
         table.group("set", "@set");
         table.write(
-                "sadd", atLeast(2), this::sadd, spec -> spec.keys(KeySpec.at(1).access("RW", "insert"))
+                "sadd",
+                atLeast(2),
+                this::sadd,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "insert"))
                         .flags("denyoom", "fast")
                         .help("Adds members to a set and returns how many are new.", "key", "member ..."));
         table.write(
-                "srem", atLeast(2), this::srem, spec -> spec.keys(KeySpec.at(1).access("RW", "delete"))
+                "srem",
+                atLeast(2),
+                this::srem,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "delete"))
                         .flags("fast")
                         .help("Removes members and returns how many there were.", "key", "member ..."));
-        table.write("smove", arity(3), this::smove, spec -> spec.keys(
-                        KeySpec.at(1).access("RW", "access", "delete"),
-                        KeySpec.at(2).access("RW", "insert"))
-                .flags("fast")
-                .help("Moves a member to another set.", "source", "destination", "member"));
         table.write(
-                "spop", atLeast(1), this::spop, spec -> spec.keys(KeySpec.at(1).access("RW", "access", "delete"))
+                "smove",
+                arity(3),
+                this::smove,
+                spec -> spec.keys(
+                                KeySpec.at(1).access("RW", "access", "delete"),
+                                KeySpec.at(2).access("RW", "insert"))
+                        .flags("fast")
+                        .help("Moves a member to another set.", "source", "destination", "member"));
+        table.write(
+                "spop",
+                atLeast(1),
+                this::spop,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "access", "delete"))
                         .flags("fast")
                         .check(SetCommands::checkPop)
                         .help("Removes and returns random members.", "key", "[count]"));
-        table.read("srandmember", atLeast(1), this::srandmember, spec -> spec.keys(1, 1, 1)
-                .check(SetCommands::checkSrandmember)
-                .help("Returns random members.", "key", "[count]"));
-        table.read("sismember", arity(2), this::sismember, spec -> spec.keys(
-                        KeySpec.at(1).access("RO"))
-                .flags("fast")
-                .help("Returns whether a set has a member.", "key", "member"));
-        table.read("smismember", atLeast(2), this::smismember, spec -> spec.keys(1, 1, 1)
-                .flags("fast")
-                .help("Returns for each of several members whether a set has it.", "key", "member ..."));
         table.read(
-                "scard", arity(1), this::scard, spec -> spec.keys(KeySpec.at(1).access("RO"))
+                "srandmember",
+                atLeast(1),
+                this::srandmember,
+                spec -> spec.keys(1, 1, 1)
+                        .check(SetCommands::checkSrandmember)
+                        .help("Returns random members.", "key", "[count]"));
+        table.read(
+                "sismember",
+                arity(2),
+                this::sismember,
+                spec -> spec.keys(KeySpec.at(1).access("RO"))
+                        .flags("fast")
+                        .help("Returns whether a set has a member.", "key", "member"));
+        table.read(
+                "smismember",
+                atLeast(2),
+                this::smismember,
+                spec -> spec.keys(1, 1, 1)
+                        .flags("fast")
+                        .help("Returns for each of several members whether a set has it.", "key", "member ..."));
+        table.read(
+                "scard",
+                arity(1),
+                this::scard,
+                spec -> spec.keys(KeySpec.at(1).access("RO"))
                         .flags("fast")
                         .help("Returns the number of members.", "key"));
         table.read(

@@ -49,8 +49,9 @@ public final class RdbStreamConverter {
         if (idmp != null) {
             IdempotentIds ids = stream.idempotentIds();
             ids.configure(idmp.seconds(), idmp.maxSize());
-            idmp.producers().forEach(producer -> producer.ids()
-                    .forEach(each -> ids.put(producer.name(), each.name(), id(each.entry()))));
+            idmp.producers()
+                    .forEach(producer ->
+                            producer.ids().forEach(each -> ids.put(producer.name(), each.name(), id(each.entry()))));
             ids.setCounts(idmp.added(), idmp.duplicates());
             stream.scheduleAt(ids.nextExpiry());
         }
@@ -104,8 +105,9 @@ public final class RdbStreamConverter {
                 new RdbSequence<>(
                         group.countConsumers(),
                         action -> group.forEachConsumer(consumer -> action.accept(view(group, consumer)))),
-                new RdbSequence<>(group.queue().countReleased(), action -> group.queue()
-                        .forEachReleased(id -> action.accept(id(id)))));
+                new RdbSequence<>(
+                        group.queue().countReleased(),
+                        action -> group.queue().forEachReleased(id -> action.accept(id(id)))));
     }
 
     private static RdbConsumer view(ConsumerGroup group, GroupConsumer consumer) {

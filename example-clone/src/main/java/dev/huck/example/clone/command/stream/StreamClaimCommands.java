@@ -35,23 +35,29 @@ public final class StreamClaimCommands {
 
     public void declare(CommandTable.Builder table) {
         table.group("stream", "@stream");
-        table.write("xclaim", atLeast(5), this::xclaim, spec -> spec.keys(
-                        KeySpec.at(1).access("RW", "update"))
-                .flags("fast")
-                .help(
-                        "Gives pending entries to a consumer if they were delivered long enough ago.",
-                        "key group consumer min-idle-time",
-                        "id ...",
-                        "[IDLE ms] [TIME unix-time-milliseconds] [RETRYCOUNT count]",
-                        "[FORCE] [JUSTID] [LASTID last-id]"));
-        table.write("xautoclaim", atLeast(5), this::xautoclaim, spec -> spec.keys(
-                        KeySpec.at(1).access("RW", "delete"))
-                .flags("fast")
-                .check(command -> StreamClaimOptions.ofAutoClaim(command, 0))
-                .help(
-                        "Does the same as XCLAIM for the pending entries from an ID on.",
-                        "key group consumer min-idle-time start",
-                        "[COUNT count] [JUSTID]"));
+        table.write(
+                "xclaim",
+                atLeast(5),
+                this::xclaim,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "update"))
+                        .flags("fast")
+                        .help(
+                                "Gives pending entries to a consumer if they were delivered long enough ago.",
+                                "key group consumer min-idle-time",
+                                "id ...",
+                                "[IDLE ms] [TIME unix-time-milliseconds] [RETRYCOUNT count]",
+                                "[FORCE] [JUSTID] [LASTID last-id]"));
+        table.write(
+                "xautoclaim",
+                atLeast(5),
+                this::xautoclaim,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "delete"))
+                        .flags("fast")
+                        .check(command -> StreamClaimOptions.ofAutoClaim(command, 0))
+                        .help(
+                                "Does the same as XCLAIM for the pending entries from an ID on.",
+                                "key group consumer min-idle-time start",
+                                "[COUNT count] [JUSTID]"));
     }
 
     private void xclaim(WriteContext context, Command command, Reply reply) {

@@ -43,44 +43,64 @@ public final class StreamCommands {
 
     public void declare(CommandTable.Builder table) {
         table.group("stream", "@stream");
-        table.write("xadd", atLeast(4), this::xadd, spec -> spec.keys(UPDATED)
-                .flags("denyoom", "fast")
-                .check(XaddArguments::new)
-                .help(
-                        "Adds an entry and returns its ID; with * as ID the stream picks one.",
-                        "key",
-                        "[NOMKSTREAM]",
-                        ReferencePolicy.SYNTAX,
-                        "[IDMPAUTO pid|IDMP pid iid]",
-                        "[MAXLEN [=|~] threshold|MINID [=|~] threshold]",
-                        "[LIMIT count]",
-                        "id",
-                        "field value ..."));
-        table.write("xtrim", atLeast(3), this::xtrim, spec -> spec.keys(SHORTENED)
-                .check(StreamTrimOptions::of)
-                .help(
-                        "Removes the oldest entries and returns how many.",
-                        "key",
-                        "MAXLEN|MINID",
-                        "[=|~]",
-                        "threshold",
-                        "[LIMIT count]",
-                        ReferencePolicy.SYNTAX));
-        table.write("xdel", atLeast(2), this::xdel, spec -> spec.keys(SHORTENED)
-                .flags("fast")
-                .help("Removes entries and returns how many there were.", "key", "id ..."));
-        table.write("xsetid", atLeast(2), this::xsetid, spec -> spec.keys(UPDATED)
-                .flags("denyoom", "fast")
-                .check(XsetidArguments::of)
-                .help(
-                        "Sets the ID that new entries must exceed.",
-                        "key",
-                        "last-id",
-                        "[ENTRIESADDED entries-added]",
-                        "[MAXDELETEDID max-deleted-id]"));
-        table.read("xlen", arity(1), this::xlen, spec -> spec.keys(KeySpec.at(1).access("RO"))
-                .flags("fast")
-                .help("Returns the number of entries.", "key"));
+        table.write(
+                "xadd",
+                atLeast(4),
+                this::xadd,
+                spec -> spec.keys(UPDATED)
+                        .flags("denyoom", "fast")
+                        .check(XaddArguments::new)
+                        .help(
+                                "Adds an entry and returns its ID; with * as ID the stream picks one.",
+                                "key",
+                                "[NOMKSTREAM]",
+                                ReferencePolicy.SYNTAX,
+                                "[IDMPAUTO pid|IDMP pid iid]",
+                                "[MAXLEN [=|~] threshold|MINID [=|~] threshold]",
+                                "[LIMIT count]",
+                                "id",
+                                "field value ..."));
+        table.write(
+                "xtrim",
+                atLeast(3),
+                this::xtrim,
+                spec -> spec.keys(SHORTENED)
+                        .check(StreamTrimOptions::of)
+                        .help(
+                                "Removes the oldest entries and returns how many.",
+                                "key",
+                                "MAXLEN|MINID",
+                                "[=|~]",
+                                "threshold",
+                                "[LIMIT count]",
+                                ReferencePolicy.SYNTAX));
+        table.write(
+                "xdel",
+                atLeast(2),
+                this::xdel,
+                spec -> spec.keys(SHORTENED)
+                        .flags("fast")
+                        .help("Removes entries and returns how many there were.", "key", "id ..."));
+        table.write(
+                "xsetid",
+                atLeast(2),
+                this::xsetid,
+                spec -> spec.keys(UPDATED)
+                        .flags("denyoom", "fast")
+                        .check(XsetidArguments::of)
+                        .help(
+                                "Sets the ID that new entries must exceed.",
+                                "key",
+                                "last-id",
+                                "[ENTRIESADDED entries-added]",
+                                "[MAXDELETEDID max-deleted-id]"));
+        table.read(
+                "xlen",
+                arity(1),
+                this::xlen,
+                spec -> spec.keys(KeySpec.at(1).access("RO"))
+                        .flags("fast")
+                        .help("Returns the number of entries.", "key"));
         table.read(
                 "xrange",
                 atLeast(3),

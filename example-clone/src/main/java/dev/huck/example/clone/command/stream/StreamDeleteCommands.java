@@ -32,25 +32,31 @@ public final class StreamDeleteCommands {
 
     public void declare(CommandTable.Builder table) {
         table.group("stream", "@stream");
-        table.write("xdelex", atLeast(4), this::delete, spec -> spec.keys(
-                        KeySpec.at(1).access("RW", "delete"))
-                .flags("fast")
-                .help(
-                        "Removes entries, with a choice of what happens to those that groups still need.",
-                        "key",
-                        ReferencePolicy.SYNTAX,
-                        "IDS numids",
-                        "id ..."));
-        table.write("xackdel", atLeast(5), this::delete, spec -> spec.keys(
-                        KeySpec.at(1).access("RW", "update", "delete"))
-                .flags("fast")
-                .help(
-                        "Acknowledges pending entries and removes them as XDELEX does.",
-                        "key",
-                        "group",
-                        ReferencePolicy.SYNTAX,
-                        "IDS numids",
-                        "id ..."));
+        table.write(
+                "xdelex",
+                atLeast(4),
+                this::delete,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "delete"))
+                        .flags("fast")
+                        .help(
+                                "Removes entries, with a choice of what happens to those that groups still need.",
+                                "key",
+                                ReferencePolicy.SYNTAX,
+                                "IDS numids",
+                                "id ..."));
+        table.write(
+                "xackdel",
+                atLeast(5),
+                this::delete,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "update", "delete"))
+                        .flags("fast")
+                        .help(
+                                "Acknowledges pending entries and removes them as XDELEX does.",
+                                "key",
+                                "group",
+                                ReferencePolicy.SYNTAX,
+                                "IDS numids",
+                                "id ..."));
     }
 
     /** The parsed options, with the index and the number of the ID arguments. */

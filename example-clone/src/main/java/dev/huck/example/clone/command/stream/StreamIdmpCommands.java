@@ -33,17 +33,25 @@ final class StreamIdmpCommands {
 
     void declare(CommandTable.Builder table) {
         table.group("stream", "@stream");
-        table.write("xcfgset", atLeast(1), this::xcfgset, spec -> spec.keys(KEY)
-                .flags("fast")
-                .help(
-                        "Sets for how many seconds XADD IDMP remembers an ID, and how many for each producer.",
-                        "key",
-                        "[IDMP-DURATION idmp-duration]",
-                        "[IDMP-MAXSIZE idmp-maxsize]"));
-        table.write("xidmprecord", arity(4), this::xidmprecord, spec -> spec.keys(KEY)
-                .flags("denyoom", "fast")
-                .check(StreamIdmpCommands::recordedEntry)
-                .help("Gives an entry the idempotent ID of a producer.", "key", "pid", "iid", "stream-id"));
+        table.write(
+                "xcfgset",
+                atLeast(1),
+                this::xcfgset,
+                spec -> spec.keys(KEY)
+                        .flags("fast")
+                        .help(
+                                "Sets for how many seconds XADD IDMP remembers an ID, and how many for each producer.",
+                                "key",
+                                "[IDMP-DURATION idmp-duration]",
+                                "[IDMP-MAXSIZE idmp-maxsize]"));
+        table.write(
+                "xidmprecord",
+                arity(4),
+                this::xidmprecord,
+                spec -> spec.keys(KEY)
+                        .flags("denyoom", "fast")
+                        .check(StreamIdmpCommands::recordedEntry)
+                        .help("Gives an entry the idempotent ID of a producer.", "key", "pid", "iid", "stream-id"));
     }
 
     private StoredValue find(WriteContext context, Command command) {

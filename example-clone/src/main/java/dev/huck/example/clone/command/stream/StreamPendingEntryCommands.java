@@ -27,15 +27,22 @@ public final class StreamPendingEntryCommands {
     public void declare(CommandTable.Builder table) {
         table.group("stream", "@stream");
         table.write(
-                "xack", atLeast(3), this::xack, spec -> spec.keys(KeySpec.at(1).access("RW", "update"))
+                "xack",
+                atLeast(3),
+                this::xack,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "update"))
                         .flags("fast")
                         .help("Acknowledges entries and returns how many were pending.", "key", "group", "id ..."));
-        table.read("xpending", atLeast(2), this::xpending, spec -> spec.keys(1, 1, 1)
-                .help(
-                        "Returns how many entries are pending in a group, or those from one ID to another.",
-                        "key",
-                        "group",
-                        "[[IDLE min-idle-time] start end count [consumer]]"));
+        table.read(
+                "xpending",
+                atLeast(2),
+                this::xpending,
+                spec -> spec.keys(1, 1, 1)
+                        .help(
+                                "Returns how many entries are pending in a group, or those from one ID to another.",
+                                "key",
+                                "group",
+                                "[[IDLE min-idle-time] start end count [consumer]]"));
     }
 
     private void xack(WriteContext context, Command command, Reply reply) {

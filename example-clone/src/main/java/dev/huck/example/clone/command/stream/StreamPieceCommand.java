@@ -33,7 +33,10 @@ public final class StreamPieceCommand {
     void declare(CommandTable.Builder table) {
         table.group("stream", "@stream");
         table.write(
-                NAME, arity(2), this::addPiece, spec -> spec.keys(KeySpec.at(1).access("RW", "update"))
+                NAME,
+                arity(2),
+                this::addPiece,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "update"))
                         .flags("internal", "denyoom")
                         .help("Continues a stream in an import; not for clients.", "key", "serialized-value"));
     }

@@ -41,21 +41,46 @@ public final class XgroupCommands {
 
     public void declare(CommandTable.Builder table) {
         table.group("stream", "@stream").container("xgroup", "Changes the consumer groups of a stream.");
-        table.write("xgroup|create", atLeast(4), this::create, spec -> spec.keys(KEY.access("RW", "insert"))
-                .flags("denyoom")
-                .check(XgroupOptions::of)
-                .help("Adds a group that reads after an ID; $ is the last one.", "key group id", "[MKSTREAM]", READ));
-        table.write("xgroup|setid", atLeast(4), this::setId, spec -> spec.keys(KEY.access("RW", "update"))
-                .check(XgroupOptions::of)
-                .help("Lets a group go on after another ID.", "key group id", READ));
-        table.write("xgroup|destroy", arity(3), this::destroy, spec -> spec.keys(KEY.access("RW", "delete"))
-                .help("Removes a group with its consumers and pending entries.", "key group"));
         table.write(
-                "xgroup|createconsumer", arity(4), this::createConsumer, spec -> spec.keys(KEY.access("RW", "insert"))
+                "xgroup|create",
+                atLeast(4),
+                this::create,
+                spec -> spec.keys(KEY.access("RW", "insert"))
+                        .flags("denyoom")
+                        .check(XgroupOptions::of)
+                        .help(
+                                "Adds a group that reads after an ID; $ is the last one.",
+                                "key group id",
+                                "[MKSTREAM]",
+                                READ));
+        table.write(
+                "xgroup|setid",
+                atLeast(4),
+                this::setId,
+                spec -> spec.keys(KEY.access("RW", "update"))
+                        .check(XgroupOptions::of)
+                        .help("Lets a group go on after another ID.", "key group id", READ));
+        table.write(
+                "xgroup|destroy",
+                arity(3),
+                this::destroy,
+                spec -> spec.keys(KEY.access("RW", "delete"))
+                        .help("Removes a group with its consumers and pending entries.", "key group"));
+        table.write(
+                "xgroup|createconsumer",
+                arity(4),
+                this::createConsumer,
+                spec -> spec.keys(KEY.access("RW", "insert"))
                         .flags("denyoom")
                         .help("Adds a consumer to a group.", "key group consumer"));
-        table.write("xgroup|delconsumer", arity(4), this::removeConsumer, spec -> spec.keys(KEY.access("RW", "delete"))
-                .help("Removes a consumer and returns how many entries were pending for it.", "key group consumer"));
+        table.write(
+                "xgroup|delconsumer",
+                arity(4),
+                this::removeConsumer,
+                spec -> spec.keys(KEY.access("RW", "delete"))
+                        .help(
+                                "Removes a consumer and returns how many entries were pending for it.",
+                                "key group consumer"));
     }
 
     /** The options that follow the ID in {@code XGROUP CREATE} and {@code XGROUP SETID}. */

@@ -26,12 +26,25 @@ public final class XinfoCommands {
 
     public void declare(CommandTable.Builder table) {
         table.group("stream", "@stream").container("xinfo", "Describes a stream and its consumer groups.");
-        table.read("xinfo|stream", atLeast(2), this::stream, spec -> spec.keys(2, 2, 1)
-                .help("Describes a stream; with FULL its entries and groups too.", "key", "[FULL [COUNT count]]"));
-        table.read("xinfo|groups", arity(2), this::groups, spec -> spec.keys(2, 2, 1)
-                .help("Describes the groups of a stream.", "key"));
-        table.read("xinfo|consumers", arity(3), this::consumers, spec -> spec.keys(2, 2, 1)
-                .help("Describes the consumers of a group.", "key", "group"));
+        table.read(
+                "xinfo|stream",
+                atLeast(2),
+                this::stream,
+                spec -> spec.keys(2, 2, 1)
+                        .help(
+                                "Describes a stream; with FULL its entries and groups too.",
+                                "key",
+                                "[FULL [COUNT count]]"));
+        table.read(
+                "xinfo|groups",
+                arity(2),
+                this::groups,
+                spec -> spec.keys(2, 2, 1).help("Describes the groups of a stream.", "key"));
+        table.read(
+                "xinfo|consumers",
+                arity(3),
+                this::consumers,
+                spec -> spec.keys(2, 2, 1).help("Describes the consumers of a group.", "key", "group"));
     }
 
     private StreamValue find(ReadContext context, Command xinfo) {

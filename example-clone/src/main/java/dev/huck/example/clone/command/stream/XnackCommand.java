@@ -87,18 +87,21 @@ final class XnackCommand {
 
     void declare(CommandTable.Builder table) {
         table.group("stream", "@stream");
-        table.write("xnack", atLeast(6), this::xnack, spec -> spec.keys(
-                        KeySpec.at(1).access("RW", "update"))
-                .flags("fast")
-                .help(
-                        "Releases pending entries, so that any consumer may claim them at once, and returns how many.",
-                        "key",
-                        "group",
-                        "SILENT|FAIL|FATAL",
-                        "IDS numids",
-                        "id ...",
-                        "[RETRYCOUNT count]",
-                        "[FORCE]"));
+        table.write(
+                "xnack",
+                atLeast(6),
+                this::xnack,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "update"))
+                        .flags("fast")
+                        .help(
+                                "Releases pending entries, so that any consumer may claim them at once, and returns how many.",
+                                "key",
+                                "group",
+                                "SILENT|FAIL|FATAL",
+                                "IDS numids",
+                                "id ...",
+                                "[RETRYCOUNT count]",
+                                "[FORCE]"));
     }
 
     private void xnack(WriteContext context, Command command, Reply reply) {

@@ -35,7 +35,8 @@ public final class XreadCommand {
      *
      * @param claimed describes the first entries, which {@code CLAIM} has taken; null without that option
      */
-    record StreamReadResult(int stream, List<StreamEntry> entries, @Nullable List<Claimed> claimed) {
+    record StreamReadResult(
+            int stream, List<StreamEntry> entries, @Nullable List<Claimed> claimed) {
         StreamReadResult(int stream, List<StreamEntry> entries) {
             this(stream, entries, null);
         }
@@ -66,18 +67,26 @@ public final class XreadCommand {
 
     public void declare(CommandTable.Builder table) {
         table.group("stream", "@stream");
-        table.read("xread", atLeast(3), this::read, spec -> spec.keys(StreamReadOptions.KEYS)
-                .flags("blocking")
-                .help(
-                        "Returns the entries of streams after an ID for each, or waits for some; $ is the last ID,"
-                                + " and + returns the last entry.",
-                        "[COUNT count]",
-                        "[BLOCK milliseconds]",
-                        "STREAMS key ...",
-                        "id ..."));
-        table.blocking(BLOCKING_COMMAND, atLeast(3), this::readOrBlock, spec -> spec.flags("internal")
-                .check(StreamReadOptions::new)
-                .help("What XREAD with BLOCK becomes in the log; not for clients.", "word ..."));
+        table.read(
+                "xread",
+                atLeast(3),
+                this::read,
+                spec -> spec.keys(StreamReadOptions.KEYS)
+                        .flags("blocking")
+                        .help(
+                                "Returns the entries of streams after an ID for each, or waits for some; $ is the last ID,"
+                                        + " and + returns the last entry.",
+                                "[COUNT count]",
+                                "[BLOCK milliseconds]",
+                                "STREAMS key ...",
+                                "id ..."));
+        table.blocking(
+                BLOCKING_COMMAND,
+                atLeast(3),
+                this::readOrBlock,
+                spec -> spec.flags("internal")
+                        .check(StreamReadOptions::new)
+                        .help("What XREAD with BLOCK becomes in the log; not for clients.", "word ..."));
     }
 
     /**

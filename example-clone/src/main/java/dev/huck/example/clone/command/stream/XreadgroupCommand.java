@@ -40,17 +40,21 @@ public final class XreadgroupCommand {
 
     public void declare(CommandTable.Builder table) {
         table.group("stream", "@stream");
-        table.blocking("xreadgroup", atLeast(6), this::read, spec -> spec.keys(StreamReadOptions.GROUP_KEYS)
-                .help(
-                        "Returns a consumer's pending entries after an ID; with > as ID new ones, or waits for some.",
-                        "GROUP group consumer",
-                        "[COUNT count]",
-                        "[BLOCK milliseconds]",
-                        "[CLAIM min-idle-time]",
-                        "[NOACK]",
-                        "STREAMS key ...",
-                        "id ...")
-                .check(StreamReadOptions::new));
+        table.blocking(
+                "xreadgroup",
+                atLeast(6),
+                this::read,
+                spec -> spec.keys(StreamReadOptions.GROUP_KEYS)
+                        .help(
+                                "Returns a consumer's pending entries after an ID; with > as ID new ones, or waits for some.",
+                                "GROUP group consumer",
+                                "[COUNT count]",
+                                "[BLOCK milliseconds]",
+                                "[CLAIM min-idle-time]",
+                                "[NOACK]",
+                                "STREAMS key ...",
+                                "id ...")
+                        .check(StreamReadOptions::new));
     }
 
     private void read(WriteContext context, Command command, Reply reply) {

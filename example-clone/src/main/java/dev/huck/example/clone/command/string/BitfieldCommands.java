@@ -29,19 +29,26 @@ public final class BitfieldCommands {
 
     public void declare(CommandTable.Builder table) {
         table.group("bitmap", "@bitmap");
-        table.write("bitfield", atLeast(1), this::run, spec -> spec.keys(
-                        KeySpec.at(1).access("RW", "access", "update", "variable_flags"))
-                .flags("denyoom")
-                .check(BitfieldOperation::all)
-                .help(
-                        "Reads and changes integers of any width in a string.",
-                        "key",
-                        "[GET encoding bit-offset|SET encoding bit-offset integer|INCRBY encoding bit-offset integer"
-                                + "|OVERFLOW WRAP|SAT|FAIL ...]"));
-        table.read("bitfield_ro", atLeast(1), this::read, spec -> spec.keys(1, 1, 1)
-                .flags("fast")
-                .check(BitfieldCommands::requireReadOnly)
-                .help("Reads integers of any width in a string.", "key", "[GET encoding bit-offset ...]"));
+        table.write(
+                "bitfield",
+                atLeast(1),
+                this::run,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "access", "update", "variable_flags"))
+                        .flags("denyoom")
+                        .check(BitfieldOperation::all)
+                        .help(
+                                "Reads and changes integers of any width in a string.",
+                                "key",
+                                "[GET encoding bit-offset|SET encoding bit-offset integer|INCRBY encoding bit-offset integer"
+                                        + "|OVERFLOW WRAP|SAT|FAIL ...]"));
+        table.read(
+                "bitfield_ro",
+                atLeast(1),
+                this::read,
+                spec -> spec.keys(1, 1, 1)
+                        .flags("fast")
+                        .check(BitfieldCommands::requireReadOnly)
+                        .help("Reads integers of any width in a string.", "key", "[GET encoding bit-offset ...]"));
     }
 
     private static void requireReadOnly(Command command) {

@@ -32,29 +32,48 @@ public final class BitmapCommands {
 
     public void declare(CommandTable.Builder table) {
         table.group("bitmap", "@bitmap");
-        table.write("setbit", arity(3), this::setBit, spec -> spec.keys(1, 1, 1)
-                .flags("denyoom")
-                .check(BitmapCommands::parseNewBit)
-                .help("Sets a bit of a string and returns the old one.", "key", "bit-offset", "bit"));
-        table.read("getbit", arity(2), this::getBit, spec -> spec.keys(1, 1, 1)
-                .flags("fast")
-                .check(command -> offset(command, 1, 0))
-                .help("Returns a bit of a string.", "key", "bit-offset"));
-        table.read("bitcount", atLeast(1), this::bitCount, spec -> spec.keys(1, 1, 1)
-                .help("Counts the bits that are set.", "key", "[start end [BYTE|BIT]]"));
-        table.read("bitpos", atLeast(2), this::bitPos, spec -> spec.keys(1, 1, 1)
-                .check(BitmapCommands::parseSearchedBit)
-                .help("Returns the position of the first such bit.", "key", "bit", "[start [end [BYTE|BIT]]]"));
-        table.write("bitop", atLeast(3), this::bitOp, spec -> spec.keys(
-                        KeySpec.at(2).access("OW", "update"),
-                        KeySpec.range(3, -1, 1).access("RO", "access"))
-                .flags("denyoom")
-                .check(BitopOperator::of)
-                .help(
-                        "Combines strings bit by bit into another one.",
-                        "AND|OR|XOR|NOT|DIFF|DIFF1|ANDOR|ONE",
-                        "destkey",
-                        "key ..."));
+        table.write(
+                "setbit",
+                arity(3),
+                this::setBit,
+                spec -> spec.keys(1, 1, 1)
+                        .flags("denyoom")
+                        .check(BitmapCommands::parseNewBit)
+                        .help("Sets a bit of a string and returns the old one.", "key", "bit-offset", "bit"));
+        table.read(
+                "getbit",
+                arity(2),
+                this::getBit,
+                spec -> spec.keys(1, 1, 1)
+                        .flags("fast")
+                        .check(command -> offset(command, 1, 0))
+                        .help("Returns a bit of a string.", "key", "bit-offset"));
+        table.read(
+                "bitcount",
+                atLeast(1),
+                this::bitCount,
+                spec -> spec.keys(1, 1, 1).help("Counts the bits that are set.", "key", "[start end [BYTE|BIT]]"));
+        table.read(
+                "bitpos",
+                atLeast(2),
+                this::bitPos,
+                spec -> spec.keys(1, 1, 1)
+                        .check(BitmapCommands::parseSearchedBit)
+                        .help("Returns the position of the first such bit.", "key", "bit", "[start [end [BYTE|BIT]]]"));
+        table.write(
+                "bitop",
+                atLeast(3),
+                this::bitOp,
+                spec -> spec.keys(
+                                KeySpec.at(2).access("OW", "update"),
+                                KeySpec.range(3, -1, 1).access("RO", "access"))
+                        .flags("denyoom")
+                        .check(BitopOperator::of)
+                        .help(
+                                "Combines strings bit by bit into another one.",
+                                "AND|OR|XOR|NOT|DIFF|DIFF1|ANDOR|ONE",
+                                "destkey",
+                                "key ..."));
     }
 
     /**

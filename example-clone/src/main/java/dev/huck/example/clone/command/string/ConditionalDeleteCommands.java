@@ -22,18 +22,24 @@ public final class ConditionalDeleteCommands {
 
     public void declare(CommandTable.Builder table) {
         table.group("string", "@string");
-        table.write("delex", atLeast(1), this::delex, spec -> spec.keys(
-                        KeySpec.at(1).access("RW", "delete", "variable_flags"))
-                .flags("fast")
-                .check(ConditionalDeleteCommands::checkDelex)
-                .help(
-                        "Deletes a key if its value meets a condition.",
-                        "key",
-                        "[IFEQ value|IFNE value|IFDEQ digest|IFDNE digest]"));
-        table.write("delifeq", arity(2), this::deleteIfEqual, spec -> spec.keys(
-                        KeySpec.at(1).access("RM", "delete"))
-                .flags("fast")
-                .help("Deletes a key if it has the given value.", "key", "value"));
+        table.write(
+                "delex",
+                atLeast(1),
+                this::delex,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "delete", "variable_flags"))
+                        .flags("fast")
+                        .check(ConditionalDeleteCommands::checkDelex)
+                        .help(
+                                "Deletes a key if its value meets a condition.",
+                                "key",
+                                "[IFEQ value|IFNE value|IFDEQ digest|IFDNE digest]"));
+        table.write(
+                "delifeq",
+                arity(2),
+                this::deleteIfEqual,
+                spec -> spec.keys(KeySpec.at(1).access("RM", "delete"))
+                        .flags("fast")
+                        .help("Deletes a key if it has the given value.", "key", "value"));
     }
 
     private static void checkDelex(Command delex) {

@@ -23,14 +23,20 @@ public final class CounterCommands {
 
     public void declare(CommandTable.Builder table) {
         table.group("string", "@string");
-        table.write("incr", arity(1), (context, command, reply) -> add(context, command, reply, 1), spec -> spec.keys(
-                        1, 1, 1)
-                .flags("denyoom", "fast")
-                .help("Increments the number at a key by one.", "key"));
-        table.write("decr", arity(1), (context, command, reply) -> add(context, command, reply, -1), spec -> spec.keys(
-                        1, 1, 1)
-                .flags("denyoom", "fast")
-                .help("Decrements the number at a key by one.", "key"));
+        table.write(
+                "incr",
+                arity(1),
+                (context, command, reply) -> add(context, command, reply, 1),
+                spec -> spec.keys(1, 1, 1)
+                        .flags("denyoom", "fast")
+                        .help("Increments the number at a key by one.", "key"));
+        table.write(
+                "decr",
+                arity(1),
+                (context, command, reply) -> add(context, command, reply, -1),
+                spec -> spec.keys(1, 1, 1)
+                        .flags("denyoom", "fast")
+                        .help("Decrements the number at a key by one.", "key"));
         table.write(
                 "incrby",
                 arity(2),
@@ -47,9 +53,13 @@ public final class CounterCommands {
                         .flags("denyoom", "fast")
                         .check(CounterCommands::decrement)
                         .help("Decrements the number at a key.", "key", "decrement"));
-        table.write("incrbyfloat", arity(2), this::addFloat, spec -> spec.keys(1, 1, 1)
-                .flags("denyoom", "fast")
-                .help("Adds a floating-point number to the number at a key.", "key", "increment"));
+        table.write(
+                "incrbyfloat",
+                arity(2),
+                this::addFloat,
+                spec -> spec.keys(1, 1, 1)
+                        .flags("denyoom", "fast")
+                        .help("Adds a floating-point number to the number at a key.", "key", "increment"));
         new IncrexCommand(database).declare(table);
     }
 

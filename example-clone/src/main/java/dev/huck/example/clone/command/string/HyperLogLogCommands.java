@@ -26,17 +26,27 @@ public final class HyperLogLogCommands {
     public void declare(CommandTable.Builder table) {
         table.group("hyperloglog", "@hyperloglog");
         table.write(
-                "pfadd", atLeast(1), this::add, spec -> spec.keys(KeySpec.at(1).access("RW", "insert"))
+                "pfadd",
+                atLeast(1),
+                this::add,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "insert"))
                         .flags("denyoom", "fast")
                         .help("Adds elements to a HyperLogLog.", "key", "[element ...]"));
-        table.read("pfcount", atLeast(1), this::count, spec -> spec.keys(
-                        KeySpec.range(1, -1, 1).access("RW", "access"))
-                .help("Estimates how many different elements were added to any of these.", "key ..."));
-        table.write("pfmerge", atLeast(1), this::merge, spec -> spec.keys(
-                        KeySpec.at(1).access("RW", "access", "insert"),
-                        KeySpec.range(2, -1, 1).access("RO", "access"))
-                .flags("denyoom")
-                .help("Adds HyperLogLogs to another one.", "destkey", "[sourcekey ...]"));
+        table.read(
+                "pfcount",
+                atLeast(1),
+                this::count,
+                spec -> spec.keys(KeySpec.range(1, -1, 1).access("RW", "access"))
+                        .help("Estimates how many different elements were added to any of these.", "key ..."));
+        table.write(
+                "pfmerge",
+                atLeast(1),
+                this::merge,
+                spec -> spec.keys(
+                                KeySpec.at(1).access("RW", "access", "insert"),
+                                KeySpec.range(2, -1, 1).access("RO", "access"))
+                        .flags("denyoom")
+                        .help("Adds HyperLogLogs to another one.", "destkey", "[sourcekey ...]"));
     }
 
     private void add(WriteContext context, Command command, Reply reply) {

@@ -27,18 +27,22 @@ final class IncrexCommand {
     }
 
     void declare(CommandTable.Builder table) {
-        table.write("increx", atLeast(1), this::run, spec -> spec.keys(1, 1, 1)
-                .flags("denyoom", "fast")
-                .check(IncrexOptions::new)
-                .help(
-                        "Adds to the number at a key within bounds, and returns the number and what was added.",
-                        "key",
-                        "[BYFLOAT float|BYINT integer]",
-                        "[SATURATE]",
-                        "[LBOUND lowerbound]",
-                        "[UBOUND upperbound]",
-                        "[EX seconds|PX milliseconds|EXAT unix-time-seconds|PXAT unix-time-milliseconds|PERSIST]",
-                        "[ENX]"));
+        table.write(
+                "increx",
+                atLeast(1),
+                this::run,
+                spec -> spec.keys(1, 1, 1)
+                        .flags("denyoom", "fast")
+                        .check(IncrexOptions::new)
+                        .help(
+                                "Adds to the number at a key within bounds, and returns the number and what was added.",
+                                "key",
+                                "[BYFLOAT float|BYINT integer]",
+                                "[SATURATE]",
+                                "[LBOUND lowerbound]",
+                                "[UBOUND upperbound]",
+                                "[EX seconds|PX milliseconds|EXAT unix-time-seconds|PXAT unix-time-milliseconds|PERSIST]",
+                                "[ENX]"));
     }
 
     private void run(WriteContext context, Command command, Reply reply) {

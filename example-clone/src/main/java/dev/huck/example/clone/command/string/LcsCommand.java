@@ -32,16 +32,19 @@ public final class LcsCommand {
 
     public void declare(CommandTable.Builder table) {
         table.group("string", "@string");
-        table.read("lcs", atLeast(2), this::lcs, spec -> spec.keys(
-                        KeySpec.range(1, 2, 1).access("RO", "access"))
-                .help(
-                        "Returns the longest common subsequence of two strings.",
-                        "key1",
-                        "key2",
-                        "[LEN]",
-                        "[IDX]",
-                        "[MINMATCHLEN min-match-len]",
-                        "[WITHMATCHLEN]"));
+        table.read(
+                "lcs",
+                atLeast(2),
+                this::lcs,
+                spec -> spec.keys(KeySpec.range(1, 2, 1).access("RO", "access"))
+                        .help(
+                                "Returns the longest common subsequence of two strings.",
+                                "key1",
+                                "key2",
+                                "[LEN]",
+                                "[IDX]",
+                                "[MINMATCHLEN min-match-len]",
+                                "[WITHMATCHLEN]"));
     }
 
     private record LcsOptions(boolean length, boolean withIndexes, boolean lengths, long minMatchLength) {

@@ -36,57 +36,96 @@ public final class StringCommands {
 
     public void declare(CommandTable.Builder table) {
         table.group("string", "@string");
-        table.write("set", atLeast(2), this::set, spec -> spec.keys(
-                        KeySpec.at(1).access("RW", "access", "update", "variable_flags"))
-                .flags("denyoom")
-                .check(StringCommands::checkSet)
-                .help("Sets the value of a key.", "key", "value", CONDITION, "[GET]", TIME[0]));
+        table.write(
+                "set",
+                atLeast(2),
+                this::set,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "access", "update", "variable_flags"))
+                        .flags("denyoom")
+                        .check(StringCommands::checkSet)
+                        .help("Sets the value of a key.", "key", "value", CONDITION, "[GET]", TIME[0]));
         table.read(
                 "get",
                 arity(1),
                 (context, command, reply) -> ReplyHelpers.bulkOrNil(reply, database.string(context, command.bytes(0))),
                 spec -> spec.keys(1, 1, 1).flags("fast").help("Returns the value of a key.", "key"));
-        table.read("digest", arity(1), this::digest, spec -> spec.keys(1, 1, 1)
-                .flags("fast")
-                .help("Returns the XXH3 hash of the value of a key, for IFDEQ and IFDNE.", "key"));
-        table.write("getset", arity(2), this::getSet, spec -> spec.keys(1, 1, 1)
-                .flags("denyoom", "fast")
-                .help("Sets the value of a key and returns the old one.", "key", "value"));
-        table.write("getdel", arity(1), this::getDel, spec -> spec.keys(
-                        KeySpec.at(1).access("RW", "access", "delete"))
-                .flags("fast")
-                .help("Deletes a key and returns its value.", "key"));
-        table.write("getex", atLeast(1), this::getEx, spec -> spec.keys(1, 1, 1)
-                .flags("fast")
-                .check(SetCommandOptions::ofGetex)
-                .help("Returns the value of a key and sets when it expires.", "key", TIME[1]));
+        table.read(
+                "digest",
+                arity(1),
+                this::digest,
+                spec -> spec.keys(1, 1, 1)
+                        .flags("fast")
+                        .help("Returns the XXH3 hash of the value of a key, for IFDEQ and IFDNE.", "key"));
+        table.write(
+                "getset",
+                arity(2),
+                this::getSet,
+                spec -> spec.keys(1, 1, 1)
+                        .flags("denyoom", "fast")
+                        .help("Sets the value of a key and returns the old one.", "key", "value"));
+        table.write(
+                "getdel",
+                arity(1),
+                this::getDel,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "access", "delete"))
+                        .flags("fast")
+                        .help("Deletes a key and returns its value.", "key"));
+        table.write(
+                "getex",
+                atLeast(1),
+                this::getEx,
+                spec -> spec.keys(1, 1, 1)
+                        .flags("fast")
+                        .check(SetCommandOptions::ofGetex)
+                        .help("Returns the value of a key and sets when it expires.", "key", TIME[1]));
         declareSetters(table);
-        table.read("mget", atLeast(1), this::mget, spec -> spec.keys(1, -1, 1)
-                .flags("fast")
-                .tips("request_policy:multi_shard")
-                .help("Returns the values of several keys.", "key ..."));
-        table.write("mset", atLeast(2), this::mset, spec -> spec.keys(
-                        KeySpec.range(1, -1, 2).access("OW", "update"))
-                .flags("denyoom")
-                .check(StringCommands::checkKeyValuePairs)
-                .tips("request_policy:multi_shard", "response_policy:all_succeeded")
-                .help("Sets the values of several keys at once.", "key value ..."));
-        table.write("msetnx", atLeast(2), this::msetNx, spec -> spec.keys(
-                        KeySpec.range(1, -1, 2).access("OW", "insert"))
-                .flags("denyoom")
-                .check(StringCommands::checkKeyValuePairs)
-                .help("Sets the values of several keys if none of them exists.", "key value ..."));
-        table.write("msetex", atLeast(3), this::msetEx, spec -> spec.keys(
-                        new KeySpec(Set.of("OW", "update"), "", 1, true, 0, 2, 0))
-                .flags("denyoom")
-                .check(command ->
-                        SetCommandOptions.ofMsetex(command, pairsEnd(command)).deadline(0))
-                .help("Sets several keys and when they expire.", "numkeys", "key value ...", "[NX|XX]", TIME[0]));
+        table.read(
+                "mget",
+                atLeast(1),
+                this::mget,
+                spec -> spec.keys(1, -1, 1)
+                        .flags("fast")
+                        .tips("request_policy:multi_shard")
+                        .help("Returns the values of several keys.", "key ..."));
+        table.write(
+                "mset",
+                atLeast(2),
+                this::mset,
+                spec -> spec.keys(KeySpec.range(1, -1, 2).access("OW", "update"))
+                        .flags("denyoom")
+                        .check(StringCommands::checkKeyValuePairs)
+                        .tips("request_policy:multi_shard", "response_policy:all_succeeded")
+                        .help("Sets the values of several keys at once.", "key value ..."));
+        table.write(
+                "msetnx",
+                atLeast(2),
+                this::msetNx,
+                spec -> spec.keys(KeySpec.range(1, -1, 2).access("OW", "insert"))
+                        .flags("denyoom")
+                        .check(StringCommands::checkKeyValuePairs)
+                        .help("Sets the values of several keys if none of them exists.", "key value ..."));
+        table.write(
+                "msetex",
+                atLeast(3),
+                this::msetEx,
+                spec -> spec.keys(new KeySpec(Set.of("OW", "update"), "", 1, true, 0, 2, 0))
+                        .flags("denyoom")
+                        .check(command -> SetCommandOptions.ofMsetex(command, pairsEnd(command))
+                                .deadline(0))
+                        .help(
+                                "Sets several keys and when they expire.",
+                                "numkeys",
+                                "key value ...",
+                                "[NX|XX]",
+                                TIME[0]));
     }
 
     private void declareSetters(CommandTable.Builder table) {
         table.write(
-                "setnx", arity(2), this::setNx, spec -> spec.keys(KeySpec.at(1).access("OW", "insert"))
+                "setnx",
+                arity(2),
+                this::setNx,
+                spec -> spec.keys(KeySpec.at(1).access("OW", "insert"))
                         .flags("denyoom", "fast")
                         .help("Sets the value of a key if it does not exist.", "key", "value"));
         declareExpiring(table, "setex", ExpiryOption.EX, "seconds");

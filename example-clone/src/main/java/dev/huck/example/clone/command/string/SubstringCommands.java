@@ -29,25 +29,42 @@ public final class SubstringCommands {
 
     public void declare(CommandTable.Builder table) {
         table.group("string", "@string");
-        table.write("append", arity(2), this::append, spec -> spec.keys(
-                        KeySpec.at(1).access("RW", "insert"))
-                .flags("denyoom", "fast")
-                .help("Appends to the value of a key.", "key", "value"));
-        table.read("strlen", arity(1), this::strlen, spec -> spec.keys(
-                        KeySpec.at(1).access("RO"))
-                .flags("fast")
-                .help("Returns the length of the value of a key.", "key"));
-        table.read("getrange", arity(3), this::getRange, spec -> spec.keys(1, 1, 1)
-                .check(SubstringCommands::checkRange)
-                .help("Returns a part of the value of a key.", "key", "start", "end"));
-        table.read("substr", arity(3), this::getRange, spec -> spec.keys(1, 1, 1)
-                .check(SubstringCommands::checkRange)
-                .help("Does the same as GETRANGE, and is older.", "key", "start", "end"));
-        table.write("setrange", arity(3), this::setRange, spec -> spec.keys(
-                        KeySpec.at(1).access("RW", "update"))
-                .flags("denyoom")
-                .check(SubstringCommands::offset)
-                .help("Overwrites a part of the value of a key.", "key", "offset", "value"));
+        table.write(
+                "append",
+                arity(2),
+                this::append,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "insert"))
+                        .flags("denyoom", "fast")
+                        .help("Appends to the value of a key.", "key", "value"));
+        table.read(
+                "strlen",
+                arity(1),
+                this::strlen,
+                spec -> spec.keys(KeySpec.at(1).access("RO"))
+                        .flags("fast")
+                        .help("Returns the length of the value of a key.", "key"));
+        table.read(
+                "getrange",
+                arity(3),
+                this::getRange,
+                spec -> spec.keys(1, 1, 1)
+                        .check(SubstringCommands::checkRange)
+                        .help("Returns a part of the value of a key.", "key", "start", "end"));
+        table.read(
+                "substr",
+                arity(3),
+                this::getRange,
+                spec -> spec.keys(1, 1, 1)
+                        .check(SubstringCommands::checkRange)
+                        .help("Does the same as GETRANGE, and is older.", "key", "start", "end"));
+        table.write(
+                "setrange",
+                arity(3),
+                this::setRange,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "update"))
+                        .flags("denyoom")
+                        .check(SubstringCommands::offset)
+                        .help("Overwrites a part of the value of a key.", "key", "offset", "value"));
     }
 
     private static void checkRange(Command getrange) {

@@ -62,10 +62,18 @@ public final class SelectedDatabaseApplier implements RedisApplier {
      */
     public static void declare(CommandTable.Builder table) {
         table.group("server");
-        table.write(NAME, atLeast(2), (context, command, reply) -> nested(), spec -> spec.flags("denyoom", "internal")
-                .help("What a command in another database than 0 becomes; not for clients.", "db", "word ..."));
-        table.write(LEAN, atLeast(2), (context, command, reply) -> nested(), spec -> spec.flags("internal")
-                .help("The same for a command that needs no memory; not for clients.", "db", "word ..."));
+        table.write(
+                NAME,
+                atLeast(2),
+                (context, command, reply) -> nested(),
+                spec -> spec.flags("denyoom", "internal")
+                        .help("What a command in another database than 0 becomes; not for clients.", "db", "word ..."));
+        table.write(
+                LEAN,
+                atLeast(2),
+                (context, command, reply) -> nested(),
+                spec -> spec.flags("internal")
+                        .help("The same for a command that needs no memory; not for clients.", "db", "word ..."));
     }
 
     private static void nested() {

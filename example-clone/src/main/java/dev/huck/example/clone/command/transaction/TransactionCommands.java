@@ -86,29 +86,56 @@ public final class TransactionCommands {
 
     public void declare(CommandTable.Builder table) {
         table.group("transactions", "@transaction");
-        declare(table, "multi", arity(0), this::multi, spec -> spec.flags(FLAGS)
-                .tips("transaction:begin")
-                .help("Begins to collect commands."));
-        declare(table, "exec", arity(0), this::exec, spec -> spec.flags(
-                        "noscript", "loading", "stale", "skip_slowlog", "may_replicate")
-                .tips("transaction:commit")
-                .help("Executes the collected commands together."));
-        declare(table, "discard", arity(0), this::discard, spec -> spec.flags(FLAGS)
-                .tips("transaction:discard")
-                .help("Forgets the collected commands."));
-        declare(table, "watch", atLeast(1), this::watch, spec -> spec.flags(FLAGS)
-                .keys(KeySpec.range(1, -1, 1).access("RO"))
-                .tips("transaction:watch")
-                .help("Lets the next EXEC do nothing if one of these keys changes before it.", "key ..."));
-        declare(table, "unwatch", arity(0), this::unwatch, (command, reply) -> reply.ok(), spec -> spec.flags(FLAGS)
-                .tips("transaction:unwatch")
-                .help("Forgets the watched keys."));
-        table.write(TRANSACTION, atLeast(1), this::run, spec -> spec.flags("may_grow", "internal")
-                .check(LoggedTransaction::of)
-                .help("What EXEC becomes in the log; not for clients.", "watched", "[word ...]"));
-        table.write(LEAN, atLeast(1), this::run, spec -> spec.flags("internal")
-                .check(this::checkLean)
-                .help("The same without commands that need memory; not for clients.", "watched", "[word ...]"));
+        declare(
+                table,
+                "multi",
+                arity(0),
+                this::multi,
+                spec -> spec.flags(FLAGS).tips("transaction:begin").help("Begins to collect commands."));
+        declare(
+                table,
+                "exec",
+                arity(0),
+                this::exec,
+                spec -> spec.flags("noscript", "loading", "stale", "skip_slowlog", "may_replicate")
+                        .tips("transaction:commit")
+                        .help("Executes the collected commands together."));
+        declare(
+                table,
+                "discard",
+                arity(0),
+                this::discard,
+                spec -> spec.flags(FLAGS).tips("transaction:discard").help("Forgets the collected commands."));
+        declare(
+                table,
+                "watch",
+                atLeast(1),
+                this::watch,
+                spec -> spec.flags(FLAGS)
+                        .keys(KeySpec.range(1, -1, 1).access("RO"))
+                        .tips("transaction:watch")
+                        .help("Lets the next EXEC do nothing if one of these keys changes before it.", "key ..."));
+        declare(
+                table,
+                "unwatch",
+                arity(0),
+                this::unwatch,
+                (command, reply) -> reply.ok(),
+                spec -> spec.flags(FLAGS).tips("transaction:unwatch").help("Forgets the watched keys."));
+        table.write(
+                TRANSACTION,
+                atLeast(1),
+                this::run,
+                spec -> spec.flags("may_grow", "internal")
+                        .check(LoggedTransaction::of)
+                        .help("What EXEC becomes in the log; not for clients.", "watched", "[word ...]"));
+        table.write(
+                LEAN,
+                atLeast(1),
+                this::run,
+                spec -> spec.flags("internal")
+                        .check(this::checkLean)
+                        .help("The same without commands that need memory; not for clients.", "watched", "[word ...]"));
     }
 
     private void declare(

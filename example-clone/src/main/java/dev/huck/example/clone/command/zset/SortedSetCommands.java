@@ -32,7 +32,10 @@ public final class SortedSetCommands {
     public void declare(CommandTable.Builder table) {
         table.group("sorted-set", "@sortedset");
         table.write(
-                "zadd", atLeast(3), this::zadd, spec -> spec.keys(KeySpec.at(1).access("RW", "update"))
+                "zadd",
+                atLeast(3),
+                this::zadd,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "update"))
                         .flags("denyoom", "fast")
                         .check(ZaddOptions::of)
                         .help(
@@ -43,29 +46,49 @@ public final class SortedSetCommands {
                                 "[CH]",
                                 "[INCR]",
                                 "score member ..."));
-        table.write("zincrby", arity(3), this::zadd, spec -> spec.keys(1, 1, 1)
-                .flags("denyoom", "fast")
-                .check(ZaddOptions::of)
-                .help("Increments the score of a member.", "key", "increment", "member"));
         table.write(
-                "zrem", atLeast(2), this::zrem, spec -> spec.keys(KeySpec.at(1).access("RW", "delete"))
+                "zincrby",
+                arity(3),
+                this::zadd,
+                spec -> spec.keys(1, 1, 1)
+                        .flags("denyoom", "fast")
+                        .check(ZaddOptions::of)
+                        .help("Increments the score of a member.", "key", "increment", "member"));
+        table.write(
+                "zrem",
+                atLeast(2),
+                this::zrem,
+                spec -> spec.keys(KeySpec.at(1).access("RW", "delete"))
                         .flags("fast")
                         .help("Removes members and returns how many there were.", "key", "member ..."));
         table.read(
-                "zcard", arity(1), this::zcard, spec -> spec.keys(KeySpec.at(1).access("RO"))
+                "zcard",
+                arity(1),
+                this::zcard,
+                spec -> spec.keys(KeySpec.at(1).access("RO"))
                         .flags("fast")
                         .help("Returns the number of members.", "key"));
-        table.read("zscore", arity(2), this::zscore, spec -> spec.keys(1, 1, 1)
-                .flags("fast")
-                .help("Returns the score of a member.", "key", "member"));
-        table.read("zmscore", atLeast(2), this::zmscore, spec -> spec.keys(1, 1, 1)
-                .flags("fast")
-                .help("Returns the scores of several members.", "key", "member ..."));
+        table.read(
+                "zscore",
+                arity(2),
+                this::zscore,
+                spec -> spec.keys(1, 1, 1).flags("fast").help("Returns the score of a member.", "key", "member"));
+        table.read(
+                "zmscore",
+                atLeast(2),
+                this::zmscore,
+                spec -> spec.keys(1, 1, 1)
+                        .flags("fast")
+                        .help("Returns the scores of several members.", "key", "member ..."));
         declareRank(table, "zrank", false, "Returns how many members come before one.");
         declareRank(table, "zrevrank", true, "Returns how many members come after one.");
-        table.read("zrandmember", atLeast(1), this::zrandmember, spec -> spec.keys(1, 1, 1)
-                .check(command -> RandomSampler.check(command, "withscores"))
-                .help("Returns random members.", "key", "[count [WITHSCORES]]"));
+        table.read(
+                "zrandmember",
+                atLeast(1),
+                this::zrandmember,
+                spec -> spec.keys(1, 1, 1)
+                        .check(command -> RandomSampler.check(command, "withscores"))
+                        .help("Returns random members.", "key", "[count [WITHSCORES]]"));
     }
 
     private void declareRank(CommandTable.Builder table, String name, boolean fromEnd, String help) {

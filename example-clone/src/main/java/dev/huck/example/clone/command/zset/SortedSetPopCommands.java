@@ -52,31 +52,39 @@ public final class SortedSetPopCommands {
         declareBlocking(table, "bzpopmax", false, "highest");
         pushBackCommand.declare(table);
         MultiPopHandlers many = new MultiPopHandlers(blocking, KIND, "min", "max", this::takeMany);
-        table.write("zmpop", atLeast(3), many::pop, spec -> spec.keys(
-                        KeySpec.counted(1).access("RW", "access", "delete"))
-                .check(many::check)
-                .help(
-                        "Removes and returns members of the first sorted set that has any.",
-                        "numkeys",
-                        "key ...",
-                        "MIN|MAX",
-                        "[COUNT count]"));
-        table.blocking("bzmpop", atLeast(4), many::popOrBlock, spec -> spec.keys(
-                        KeySpec.counted(2).access("RW", "access", "delete"))
-                .check(many::checkBlocking)
-                .help(
-                        "Does the same as ZMPOP, or waits for a member.",
-                        "timeout",
-                        "numkeys",
-                        "key ...",
-                        "MIN|MAX",
-                        "[COUNT count]"));
+        table.write(
+                "zmpop",
+                atLeast(3),
+                many::pop,
+                spec -> spec.keys(KeySpec.counted(1).access("RW", "access", "delete"))
+                        .check(many::check)
+                        .help(
+                                "Removes and returns members of the first sorted set that has any.",
+                                "numkeys",
+                                "key ...",
+                                "MIN|MAX",
+                                "[COUNT count]"));
+        table.blocking(
+                "bzmpop",
+                atLeast(4),
+                many::popOrBlock,
+                spec -> spec.keys(KeySpec.counted(2).access("RW", "access", "delete"))
+                        .check(many::checkBlocking)
+                        .help(
+                                "Does the same as ZMPOP, or waits for a member.",
+                                "timeout",
+                                "numkeys",
+                                "key ...",
+                                "MIN|MAX",
+                                "[COUNT count]"));
     }
 
     private void declare(CommandTable.Builder table, String name, boolean fromMin, String what) {
         table.write(
-                name, atLeast(1), (context, command, reply) -> pop(context, command, reply, fromMin), spec -> spec.keys(
-                                TAKEN)
+                name,
+                atLeast(1),
+                (context, command, reply) -> pop(context, command, reply, fromMin),
+                spec -> spec.keys(TAKEN)
                         .flags("fast")
                         .check(SortedSetPopCommands::checkCount)
                         .help("Removes and returns " + what + ".", "key", "[count]"));

@@ -37,19 +37,24 @@ public final class SortedSetRangeCommands {
         declare(table, "zrevrangebyscore", ZsetRange.RangeType.SCORE, true, "key", "max", "min", scores, any[2]);
         declare(table, "zrangebylex", ZsetRange.RangeType.LEX, false, "key", "min", "max", any[2]);
         declare(table, "zrevrangebylex", ZsetRange.RangeType.LEX, true, "key", "max", "min", any[2]);
-        table.write("zrangestore", atLeast(4), this::store, spec -> spec.keys(
-                        KeySpec.at(1).access("OW", "update"), KeySpec.at(2).access("RO", "access"))
-                .flags("denyoom")
-                .check(command -> ZrangeOptions.of(command, 1, null, null))
-                .help(
-                        "Stores the members that ZRANGE would return, and returns how many.",
-                        "destination",
-                        "source",
-                        "from",
-                        "to",
-                        any[0],
-                        any[1],
-                        any[2]));
+        table.write(
+                "zrangestore",
+                atLeast(4),
+                this::store,
+                spec -> spec.keys(
+                                KeySpec.at(1).access("OW", "update"),
+                                KeySpec.at(2).access("RO", "access"))
+                        .flags("denyoom")
+                        .check(command -> ZrangeOptions.of(command, 1, null, null))
+                        .help(
+                                "Stores the members that ZRANGE would return, and returns how many.",
+                                "destination",
+                                "source",
+                                "from",
+                                "to",
+                                any[0],
+                                any[1],
+                                any[2]));
         declareCount(
                 table,
                 "zcount",

@@ -90,8 +90,9 @@ public final class LocalGroupConnection implements GroupConnection {
                         options == null
                                 ? null
                                 : new RedisSession.TrackingOptions(
-                                        options.prefixes(), options.noLoop(), (sink, keys) -> output.recorder()
-                                                .add(RecordedOutput.invalidation(keys))));
+                                        options.prefixes(),
+                                        options.noLoop(),
+                                        (sink, keys) -> output.recorder().add(RecordedOutput.invalidation(keys))));
     }
 
     @Override

@@ -21,7 +21,11 @@ record DirectoryEntry(Command command) {
     record Move(long placementVersion, List<String> nodes) {}
 
     record Restore(
-            long placementVersion, String kind, int replicas, @Nullable RestoreSource source, List<String> nodes) {}
+            long placementVersion,
+            String kind,
+            int replicas,
+            @Nullable RestoreSource source,
+            List<String> nodes) {}
 
     record Leader(String node, long term) {}
 

@@ -106,31 +106,34 @@ public final class GroupLeaderAgent {
      * configuration. So no replica is promoted after the directory has allowed its deletion.
      */
     private CompletionStage<?> takeStep(GroupRecord known, NodeStatus before) {
-        return directory.read().thenCompose(latest -> directory
-                .onThread(directory.catchUp(runner))
-                .thenCompose(passed -> {
-                    GroupRecord group = latest.group(known.name(), known.id());
-                    NodeStatus status = cluster.status();
-                    boolean isUnchanged = isStable(status)
-                            && status.role() == Role.LEADER
-                            && status.configuration().index()
-                                    == before.configuration().index()
-                            && memberStates(status).equals(memberStates(before));
-                    List<MembershipPlanner.Step> steps =
-                            group == null || !isUnchanged ? List.of() : plan(group, status);
-                    // Only the steps make a group ready, so the commands precede those of all clients.
-                    if (group != null && !steps.isEmpty() && !group.isReady() && !hasRunRecreationCommands) {
-                        List<Command> commands = recreationCommands(latest, group);
-                        if (!commands.isEmpty()) {
-                            return runRecreationCommands(commands, status.term());
-                        }
-                    }
-                    // A step that keeps failing, such as inviting a node that is down, must not hold up the others.
-                    return group == null || steps.isEmpty()
-                            ? CompletableFuture.completedFuture(true)
-                            : take(steps.get((int) (membership.attempts() % steps.size())), group, status)
-                                    .thenApply(done -> true);
-                }));
+        return directory
+                .read()
+                .thenCompose(latest -> directory
+                        .onThread(directory.catchUp(runner))
+                        .thenCompose(passed -> {
+                            GroupRecord group = latest.group(known.name(), known.id());
+                            NodeStatus status = cluster.status();
+                            boolean isUnchanged = isStable(status)
+                                    && status.role() == Role.LEADER
+                                    && status.configuration().index()
+                                            == before.configuration().index()
+                                    && memberStates(status).equals(memberStates(before));
+                            List<MembershipPlanner.Step> steps =
+                                    group == null || !isUnchanged ? List.of() : plan(group, status);
+                            // Only the steps make a group ready, so the commands precede those of all clients.
+                            if (group != null && !steps.isEmpty() && !group.isReady() && !hasRunRecreationCommands) {
+                                List<Command> commands = recreationCommands(latest, group);
+                                if (!commands.isEmpty()) {
+                                    return runRecreationCommands(commands, status.term());
+                                }
+                            }
+                            // A step that keeps failing, such as inviting a node that is down, must not hold up the
+                            // others.
+                            return group == null || steps.isEmpty()
+                                    ? CompletableFuture.completedFuture(true)
+                                    : take(steps.get((int) (membership.attempts() % steps.size())), group, status)
+                                            .thenApply(done -> true);
+                        }));
     }
 
     private List<Command> recreationCommands(GroupDirectory latest, GroupRecord group) {

@@ -151,8 +151,10 @@ public final class PlacementController {
 
     private @Nullable GroupRecord findStalledCreation(GroupDirectory current) {
         long now = directory.now();
-        creations.values().removeIf(each -> !each.group()
-                .equals(current.group(each.group().name())));
+        creations
+                .values()
+                .removeIf(
+                        each -> !each.group().equals(current.group(each.group().name())));
         for (GroupRecord group : current.groups().values()) {
             if (!group.isReady()
                     && group.replacedId() == 0

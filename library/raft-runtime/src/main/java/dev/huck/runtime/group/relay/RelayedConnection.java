@@ -119,25 +119,24 @@ final class RelayedConnection implements GroupConnection {
 
     /** Reads a message of the replica, and passes it on unless its connection is closed. Called on the relay's thread. */
     static void deliver(RelayMessageType type, @Nullable RelayedConnection receiver, RelayMessageReader in) {
-        Consumer<RelayedConnection> action =
-                switch (type) {
-                    case OUTPUT -> {
-                        List<RecordedOutput> outputs = in.outputs(receiver == null ? () -> {} : receiver::delivered);
-                        long index = in.number();
-                        boolean hasState = in.flag();
-                        yield connection -> connection.listener.received(outputs, index, hasState);
-                    }
-                    case RETIRING -> connection -> connection.listener.retiring();
-                    case ENDED -> {
-                        EndReason reason = in.endReason();
-                        yield connection -> connection.ended(reason);
-                    }
-                    case UNBLOCKED -> {
-                        boolean wasBlocked = in.flag();
-                        yield connection -> connection.unblocked(wasBlocked);
-                    }
-                    default -> throw new IllegalArgumentException("unexpected message from a replica: " + type);
-                };
+        Consumer<RelayedConnection> action = switch (type) {
+            case OUTPUT -> {
+                List<RecordedOutput> outputs = in.outputs(receiver == null ? () -> {} : receiver::delivered);
+                long index = in.number();
+                boolean hasState = in.flag();
+                yield connection -> connection.listener.received(outputs, index, hasState);
+            }
+            case RETIRING -> connection -> connection.listener.retiring();
+            case ENDED -> {
+                EndReason reason = in.endReason();
+                yield connection -> connection.ended(reason);
+            }
+            case UNBLOCKED -> {
+                boolean wasBlocked = in.flag();
+                yield connection -> connection.unblocked(wasBlocked);
+            }
+            default -> throw new IllegalArgumentException("unexpected message from a replica: " + type);
+        };
         if (receiver != null) {
             action.accept(receiver);
         }

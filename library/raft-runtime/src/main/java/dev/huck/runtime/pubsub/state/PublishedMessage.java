@@ -12,7 +12,11 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record PublishedMessage(
-        byte[] channel, byte[] content, boolean isSharded, @Nullable MessageSource source, boolean isGap) {
+        byte[] channel,
+        byte[] content,
+        boolean isSharded,
+        @Nullable MessageSource source,
+        boolean isGap) {
     /** The approximate memory of the objects around a queued message, in bytes. */
     private static final int OVERHEAD_BYTES = 160;
 

@@ -18,7 +18,11 @@ public final class LogMatchingCheck {
     /** For each index, one entry per term that was ever written at that index; usually there is only one. */
     private final List<@Nullable EntryFingerprint> byIndex = new ArrayList<>();
 
-    private record EntryFingerprint(long term, long previousTerm, long content, @Nullable EntryFingerprint next) {}
+    private record EntryFingerprint(
+            long term,
+            long previousTerm,
+            long content,
+            @Nullable EntryFingerprint next) {}
 
     public LogMatchingCheck(InvariantViolationReporter report) {
         this.report = report;

@@ -173,8 +173,12 @@ public final class TestCluster
             program.put(Groups.DEFAULT, machine);
             programs.add(program);
             for (String kind : kinds.keySet()) {
-                each.kind(kind, logs().recording(kind, () -> Objects.requireNonNull(program.get(kind))
-                        .get()));
+                each.kind(
+                        kind,
+                        logs().recording(
+                                        kind,
+                                        () -> Objects.requireNonNull(program.get(kind))
+                                                .get()));
             }
             leaderTasks.forEach(task -> task.accept(each));
             change.accept(each);

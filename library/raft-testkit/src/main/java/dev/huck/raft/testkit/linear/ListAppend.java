@@ -36,7 +36,11 @@ public final class ListAppend {
      * @param seen the result of a read; null for an append, and for a read without an answer
      */
     public record Step(
-            long called, long returned, String list, @Nullable String appended, @Nullable List<String> seen) {}
+            long called,
+            long returned,
+            String list,
+            @Nullable String appended,
+            @Nullable List<String> seen) {}
 
     /**
      * Checks a history of appends and reads for anomalies.

@@ -13,4 +13,5 @@ import org.jspecify.annotations.Nullable;
  * @param <I> the type of the input
  * @param <O> the type of the output
  */
-public record Operation<I, O>(long called, long returned, I input, @Nullable O output) {}
+public record Operation<I, O>(
+        long called, long returned, I input, @Nullable O output) {}

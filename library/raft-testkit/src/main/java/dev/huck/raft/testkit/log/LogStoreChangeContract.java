@@ -71,9 +71,11 @@ abstract class LogStoreChangeContract extends LogStoreFixture {
     public void whatTheSinkThrowsReachesTheCaller() throws IOException {
         store().append(entries(1, 3, 1));
         RuntimeException thrown = new IllegalStateException("the sink's");
-        RuntimeException caught = assertThrows(RuntimeException.class, () -> store().read(1, entry -> {
-            throw thrown;
-        }));
+        RuntimeException caught = assertThrows(
+                RuntimeException.class,
+                () -> store().read(1, entry -> {
+                    throw thrown;
+                }));
         assertSame(thrown, caught);
         store().append(entries(4, 4, 1));
         assertHolds(store(), LogPosition.START, entries(1, 4, 1));
@@ -83,17 +85,19 @@ abstract class LogStoreChangeContract extends LogStoreFixture {
     public void aSinkMayUseTheStore() throws IOException {
         store().append(entries(1, 40, 1));
         List<LogEntry> again = new ArrayList<>();
-        runWithTimeout(LOCKED, () -> store().read(1, entry -> {
-            try {
-                return store().read(entry.index(), one -> {
-                            again.add(one);
-                            return false;
-                        })
-                        == 1;
-            } catch (IOException e) {
-                throw new AssertionError(e);
-            }
-        }));
+        runWithTimeout(
+                LOCKED,
+                () -> store().read(1, entry -> {
+                    try {
+                        return store().read(entry.index(), one -> {
+                                    again.add(one);
+                                    return false;
+                                })
+                                == 1;
+                    } catch (IOException e) {
+                        throw new AssertionError(e);
+                    }
+                }));
         assertEntries(entries(1, 40, 1), again);
     }
 
@@ -102,12 +106,14 @@ abstract class LogStoreChangeContract extends LogStoreFixture {
     public void aReadHandsOverNothingOfAnotherHistoryThanItBeganWith() throws IOException {
         store().append(entries(1, 600, 1));
         List<LogEntry> read = new ArrayList<>();
-        runWithTimeout(LOCKED, () -> store().read(1, entry -> {
-            if (entry.index() == 300) {
-                replaceFrom(200);
-            }
-            return read.add(entry);
-        }));
+        runWithTimeout(
+                LOCKED,
+                () -> store().read(1, entry -> {
+                    if (entry.index() == 300) {
+                        replaceFrom(200);
+                    }
+                    return read.add(entry);
+                }));
         assertTrue(read.size() >= 300, () -> "only " + read.size() + " were read");
         assertEntries(entries(1, read.size(), 1), read);
         assertEquals(new LogPosition(700, 2), store().last());

@@ -114,8 +114,9 @@ final class ClientChecks {
     static void idleTimeout(SecurityFixture test) throws IOException {
         FakeGateway node = test.start(options().idleTimeout(SHORT_TIMEOUT));
         test.until("a client is served", () -> test.serves(node, node.transport.address()));
-        test.until("a client is disconnected after idleTimeout", () -> node.sessions.stream()
-                .allMatch(session -> session.closed.get() > 0));
+        test.until(
+                "a client is disconnected after idleTimeout",
+                () -> node.sessions.stream().allMatch(session -> session.closed.get() > 0));
     }
 
     static void partialCommandTimeout(SecurityFixture test) throws IOException {

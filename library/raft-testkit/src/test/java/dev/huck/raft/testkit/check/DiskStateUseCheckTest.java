@@ -46,10 +46,7 @@ class DiskStateUseCheckTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             create create                      | creates a second state machine
             open open                          | opens its state twice
             commit                             | commits its state, which is not open

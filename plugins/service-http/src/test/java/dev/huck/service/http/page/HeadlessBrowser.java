@@ -39,11 +39,12 @@ final class HeadlessBrowser implements AutoCloseable {
 
     /** Returns the program that a system property names, or else the first of the named programs on the PATH. */
     private static Optional<File> findProgram(String property, String... names) {
-        return Optional.ofNullable(System.getProperty(property)).map(File::new).or(() -> Stream.of(
-                        System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
-                .flatMap(folder -> Stream.of(names).map(name -> new File(folder, name)))
-                .filter(File::canExecute)
-                .findFirst());
+        return Optional.ofNullable(System.getProperty(property))
+                .map(File::new)
+                .or(() -> Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+                        .flatMap(folder -> Stream.of(names).map(name -> new File(folder, name)))
+                        .filter(File::canExecute)
+                        .findFirst());
     }
 
     /** Starts Chromium with a temporary profile. */
@@ -89,8 +90,7 @@ final class HeadlessBrowser implements AutoCloseable {
 
     /** Lets JavaScript statements change the variable {@code state}, which holds each status that the page fetches. */
     void rewriteStatus(String statements) {
-        driver.executeScript(
-                """
+        driver.executeScript("""
                 window.plainFetch ??= fetch.bind(window);
                 window.fetch = async (url, options) => {
                   const response = await plainFetch(url, options);
@@ -99,8 +99,7 @@ final class HeadlessBrowser implements AutoCloseable {
                   %s
                   return Response.json(state);
                 };
-                """
-                        .formatted(statements));
+                """.formatted(statements));
     }
 
     void press(Keys key) {

@@ -233,8 +233,7 @@ class StatusPageBrowserTest {
 
     /** Adds the clone's figures, which make the table of groups wider, and then six more nodes. */
     private void assertEveryColumnCanBeSeen() throws IOException {
-        String figures =
-                """
+        String figures = """
                 for (const member of state.members) {
                   Object.assign(member, { 'group.shard-0.keys': 123456789, 'group.shard-0.data_bytes': 1e12 });
                 }
@@ -244,9 +243,7 @@ class StatusPageBrowserTest {
         String box = "document.querySelector('#groups .scroll')";
         assertEquals("true", browser.evaluate(box + ".scrollWidth <= " + box + ".clientWidth"));
 
-        browser.rewriteStatus(
-                figures
-                        + """
+        browser.rewriteStatus(figures + """
                 const twin = (each) => ({ ...each, id: `${each.id}.huck.production.svc.example`, address: `${each.address}0` });
                 state.members.push(...state.members.map(twin));
                 state.health.nodes.push(...state.health.nodes.map(twin));
@@ -278,8 +275,7 @@ class StatusPageBrowserTest {
         browser.awaitText("#members .version", "v" + MARKUP);
         assertEquals("0", browser.evaluate("document.querySelectorAll('main img').length"));
 
-        browser.rewriteStatus(
-                """
+        browser.rewriteStatus("""
                 const nodes = state.health.nodes.map(({ id, zone, up }) => ({ id, zone, up }));
                 state.health = { nodes, groups: state.health.groups };
                 """);
@@ -399,8 +395,9 @@ class StatusPageBrowserTest {
         String gone = address(first);
         cluster.kill(first);
         browser.awaitText("#notice", gone + " is not responding");
-        HeadlessBrowser.await("the next leader's name", () -> browser.text("#detail")
-                .contains(id(cluster.leader()) + " is the leader"));
+        HeadlessBrowser.await(
+                "the next leader's name",
+                () -> browser.text("#detail").contains(id(cluster.leader()) + " is the leader"));
         browser.awaitText("#headline", "The cluster is endangered");
         browser.awaitText("#detail", "not responding");
         browser.awaitText("#members", "is not responding");
@@ -491,10 +488,12 @@ class StatusPageBrowserTest {
         browser.press(Keys.ENTER);
         browser.awaitText("#outcome", "Done");
         browser.press(Keys.ESCAPE);
-        HeadlessBrowser.await("the dialog to close", () -> browser.evaluate("document.querySelector('#change').open")
-                .equals("false"));
         HeadlessBrowser.await(
-                "the focus to return", () -> browser.evaluate("document.activeElement.getAttribute('aria-label')")
+                "the dialog to close",
+                () -> browser.evaluate("document.querySelector('#change').open").equals("false"));
+        HeadlessBrowser.await(
+                "the focus to return",
+                () -> browser.evaluate("document.activeElement.getAttribute('aria-label')")
                         .equals("Manage " + other));
         browser.awaitText("#headline", other + " is the leader");
     }

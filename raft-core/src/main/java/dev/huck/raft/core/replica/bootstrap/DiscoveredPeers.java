@@ -34,7 +34,8 @@ final class DiscoveredPeers {
      * @param introduction the node's introduction; null if only its status has arrived
      * @param seenAt when the node answered, in monotonic nanoseconds
      */
-    record DiscoveredPeer(String address, boolean isMember, @Nullable BootstrapAnnouncement introduction, long seenAt) {
+    record DiscoveredPeer(
+            String address, boolean isMember, @Nullable BootstrapAnnouncement introduction, long seenAt) {
         private int expect() {
             return introduction == null ? 0 : introduction.expect();
         }

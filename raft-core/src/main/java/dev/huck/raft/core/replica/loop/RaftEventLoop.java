@@ -92,8 +92,11 @@ public final class RaftEventLoop {
             announceIncarnation(INCARNATION_ANNOUNCEMENTS);
             if (group.clocks != null) {
                 group.clocks.poller().start();
-                host.problems().add(new ClockProblems(host.clock(), environment::nanoTime, () -> view.configuration()
-                        .protocol()));
+                host.problems()
+                        .add(new ClockProblems(
+                                host.clock(),
+                                environment::nanoTime,
+                                () -> view.configuration().protocol()));
             }
             group.bootstrap.start();
             group.machine.start(raft.last().index());

@@ -47,8 +47,10 @@ public final class PeerTransportCaller {
         }
         for (Member member : configuration.members()) {
             if (member.storeId() != peers.self()) {
-                all = all.thenCombine(ask(member, command), (some, more) -> Stream.concat(some.stream(), more.stream())
-                        .toList());
+                all = all.thenCombine(
+                        ask(member, command),
+                        (some, more) ->
+                                Stream.concat(some.stream(), more.stream()).toList());
             }
         }
         return all;

@@ -11,8 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class MessageCounterNamesTest {
     /** The names that the second release shows. A new type of message adds its name here. */
-    private static final String NAMES =
-            """
+    private static final String NAMES = """
             pre_vote pre_vote_reply request_vote vote_reply append append_reply serve_chunk no_chunk install_snapshot
             snapshot_reply timeout_now catch_up query query_reply fetch fetched read_index_request read_index_reply
             join_request confirm join_reply invitation outdated forwarding_open forwarding_opened forwarding_commands

@@ -34,8 +34,10 @@ class PeerCodecFuzzTest {
         for (int i = 0; i < ROUNDS || System.nanoTime() - end < 0; i++) {
             byte[] whole = frames.get(random.nextInt(frames.size()));
             byte[] mutated = mutated(whole, random);
-            assertEquals(Arrays.equals(whole, mutated), isRead(mutated), () -> HexFormat.of()
-                    .formatHex(mutated));
+            assertEquals(
+                    Arrays.equals(whole, mutated),
+                    isRead(mutated),
+                    () -> HexFormat.of().formatHex(mutated));
         }
     }
 

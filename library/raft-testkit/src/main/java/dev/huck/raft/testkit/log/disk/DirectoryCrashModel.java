@@ -41,7 +41,10 @@ public final class DirectoryCrashModel {
     }
 
     /** A creation, renaming or deletion: removes the old name and adds the new name, either of which may be null. */
-    private record NameChange(@Nullable String oldName, @Nullable String newName, @Nullable Inode node) {
+    private record NameChange(
+            @Nullable String oldName,
+            @Nullable String newName,
+            @Nullable Inode node) {
         boolean isIn(String folder) {
             return folder.equals(folderOf(newName != null ? newName : Objects.requireNonNull(oldName)));
         }

@@ -36,7 +36,10 @@ public final class GroupWorkload {
     private record History(String name, RegisterWorkload workload) {}
 
     /** A write, with the names of the groups that may have been selected when the node read the write. */
-    private record Sent(SimClientOperation operation, Set<String> selected, @Nullable History answeredBy) {}
+    private record Sent(
+            SimClientOperation operation,
+            Set<String> selected,
+            @Nullable History answeredBy) {}
 
     public GroupWorkload(SimWorld world, SimulationRunProfile profile, StateMachineSafetyCheck defaultGroup) {
         this.world = world;

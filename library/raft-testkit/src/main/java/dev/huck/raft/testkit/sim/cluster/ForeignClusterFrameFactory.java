@@ -29,13 +29,11 @@ final class ForeignClusterFrameFactory {
             long from = random.nextLong();
             long term = FIRST_TERM + random.nextLong(1_000);
             LogPosition far = new LogPosition(1 << 20, term);
-            RaftMessage message =
-                    switch (random.nextInt(3)) {
-                        case 0 -> new RaftMessage.RequestVote(from, like.receiver(), term, far, random.nextBoolean());
-                        case 1 -> new RaftMessage.PreVote(from, like.receiver(), term, far);
-                        default ->
-                            new RaftMessage.Append(from, like.receiver(), term, 1, 1, LogPosition.START, List.of(), 0);
-                    };
+            RaftMessage message = switch (random.nextInt(3)) {
+                case 0 -> new RaftMessage.RequestVote(from, like.receiver(), term, far, random.nextBoolean());
+                case 1 -> new RaftMessage.PreVote(from, like.receiver(), term, far);
+                default -> new RaftMessage.Append(from, like.receiver(), term, 1, 1, LogPosition.START, List.of(), 0);
+            };
             boolean otherVersion = random.nextInt(3) == 0;
             boolean otherGroup = random.nextBoolean();
             byte[] frame = PeerCodec.encode(new PeerEnvelope(

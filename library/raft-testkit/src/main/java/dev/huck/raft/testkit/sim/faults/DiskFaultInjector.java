@@ -55,8 +55,10 @@ final class DiskFaultInjector {
         if (cluster.down() == 0) {
             host.diskFaults().failPermanently();
             world.scheduleIn(
-                    random.nextLong(20_000 * MILLI), SimEvent.EventType.FAULT, host.number(), () -> host.diskFaults()
-                            .repair());
+                    random.nextLong(20_000 * MILLI),
+                    SimEvent.EventType.FAULT,
+                    host.number(),
+                    () -> host.diskFaults().repair());
             return true;
         }
         return false;

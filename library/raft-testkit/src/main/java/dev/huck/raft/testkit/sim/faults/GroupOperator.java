@@ -215,9 +215,14 @@ public final class GroupOperator {
     @Nullable
     String rebalance() {
         if (rebalanceProblem != null && unsettled() == null) {
-            ask(cluster.leader(), "rebalance", "at last", api -> api.cancel()
-                    .thenCompose(cancelled -> api.rebalance())
-                    .whenComplete((done, failure) -> rebalanceProblem = failure == null ? null : failure.toString()));
+            ask(
+                    cluster.leader(),
+                    "rebalance",
+                    "at last",
+                    api -> api.cancel()
+                            .thenCompose(cancelled -> api.rebalance())
+                            .whenComplete(
+                                    (done, failure) -> rebalanceProblem = failure == null ? null : failure.toString()));
         }
         return rebalanceProblem;
     }

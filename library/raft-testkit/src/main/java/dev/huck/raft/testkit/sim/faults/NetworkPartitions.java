@@ -132,24 +132,17 @@ final class NetworkPartitions {
         List<int[]> links = new ArrayList<>();
         for (int from = 0; from < size; from++) {
             for (int to = 0; to < size; to++) {
-                boolean cut =
-                        switch (kind) {
-                            case 0 -> from == one || to == one;
-                            case 1 -> from == one; // one node can't send
-                            case 2 -> to == one; // one node can't receive
-                            case 3 -> side[from] != side[to];
-                            case 4 ->
-                                side[from] != side[to]
-                                        && from != one
-                                        && to != one; // two halves, connected by one bridge node
-                            case 5 ->
-                                Math.abs(place[from] - place[to])
-                                        != 1; // a chain: each node reaches only its neighbours
-                            case 6 ->
-                                (place[from] + 1) % size != place[to]
-                                        && (place[to] + 1) % size != place[from]; // a ring
-                            default -> from != one && to != one; // a star: only the centre node still reaches a quorum
-                        };
+                boolean cut = switch (kind) {
+                    case 0 -> from == one || to == one;
+                    case 1 -> from == one; // one node can't send
+                    case 2 -> to == one; // one node can't receive
+                    case 3 -> side[from] != side[to];
+                    case 4 ->
+                        side[from] != side[to] && from != one && to != one; // two halves, connected by one bridge node
+                    case 5 -> Math.abs(place[from] - place[to]) != 1; // a chain: each node reaches only its neighbours
+                    case 6 -> (place[from] + 1) % size != place[to] && (place[to] + 1) % size != place[from]; // a ring
+                    default -> from != one && to != one; // a star: only the centre node still reaches a quorum
+                };
                 if (cut && from != to) {
                     links.add(new int[] {from, to});
                 }

@@ -176,7 +176,9 @@ final class RandomMembershipChanges {
         // The change counts as pending from now on, because a paused process handles it later.
         cluster.budget().onChangeRequested(process);
         boolean isAsked = operator.act(
-                leader, text.toString(), node -> node.changeMembers(built).whenComplete((done, failure) -> {
+                leader,
+                text.toString(),
+                node -> node.changeMembers(built).whenComplete((done, failure) -> {
                     cluster.budget().onChangeAnswered(process);
                     if (stale && failure == null) {
                         world.violated(

@@ -70,8 +70,11 @@ public final class SimOperator {
             return false;
         }
         cluster.budget().onChangeRequested(process);
-        return act(leader, "is asked to remove " + id, node -> node.removeMember(id)
-                .whenComplete((done, failure) -> cluster.budget().onChangeAnswered(process)));
+        return act(
+                leader,
+                "is asked to remove " + id,
+                node -> node.removeMember(id)
+                        .whenComplete((done, failure) -> cluster.budget().onChangeAnswered(process)));
     }
 
     boolean takeSnapshot(SimRandom random) {
@@ -107,11 +110,13 @@ public final class SimOperator {
         }
         int number = host.number();
         world.trace(number, what);
-        process.run("operator", () -> request.of(handle.node()).whenComplete((done, failure) -> {
-            if (world.isTraced()) {
-                world.trace(number, what + ": " + (failure == null ? "done" : SimCluster.message(failure)));
-            }
-        }));
+        process.run(
+                "operator",
+                () -> request.of(handle.node()).whenComplete((done, failure) -> {
+                    if (world.isTraced()) {
+                        world.trace(number, what + ": " + (failure == null ? "done" : SimCluster.message(failure)));
+                    }
+                }));
         return true;
     }
 

@@ -144,8 +144,10 @@ public final class BlockingQueueMachine implements Machine, TimeCorrection.Handl
 
     @Override
     public void restore(DataInput in) throws IOException {
-        in.readUTF().lines().map(line -> line.split(" ")).forEach(words -> queues.computeIfAbsent(
-                        words[0], none -> new LinkedHashMap<>())
-                .put(words[1], Long.valueOf(words[2])));
+        in.readUTF()
+                .lines()
+                .map(line -> line.split(" "))
+                .forEach(words -> queues.computeIfAbsent(words[0], none -> new LinkedHashMap<>())
+                        .put(words[1], Long.valueOf(words[2])));
     }
 }

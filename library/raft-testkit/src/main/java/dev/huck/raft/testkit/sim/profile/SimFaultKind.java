@@ -313,12 +313,11 @@ public enum SimFaultKind {
             return 0;
         }
         // The rate is usually low enough for a cluster to work, and sometimes much higher than in any real network.
-        double top =
-                switch (this) {
-                    case LOSS -> random.chance(0.1) ? 0.3 : maxRate;
-                    case DUPLICATE, REPLAY -> random.chance(0.1) ? 0.5 : maxRate;
-                    default -> maxRate;
-                };
+        double top = switch (this) {
+            case LOSS -> random.chance(0.1) ? 0.3 : maxRate;
+            case DUPLICATE, REPLAY -> random.chance(0.1) ? 0.5 : maxRate;
+            default -> maxRate;
+        };
         return minRate + place * (top - minRate);
     }
 

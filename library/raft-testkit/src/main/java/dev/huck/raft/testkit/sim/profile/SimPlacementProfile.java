@@ -18,15 +18,14 @@ public record SimPlacementProfile(
 
     /** Chooses zones in half of the runs, usually three even ones, and priorities in a third. */
     public static SimPlacementProfile draw(SimRandom random, int hosts) {
-        List<String> zones =
-                switch (random.nextInt(6)) {
-                    case 0, 1 -> List.of("a", "b", "c");
-                    case 2 ->
-                        Stream.generate(() -> random.pick(List.of("", "a", "a", "b", "b", "c", "d")))
-                                .limit(hosts)
-                                .toList();
-                    default -> NONE.zones;
-                };
+        List<String> zones = switch (random.nextInt(6)) {
+            case 0, 1 -> List.of("a", "b", "c");
+            case 2 ->
+                Stream.generate(() -> random.pick(List.of("", "a", "a", "b", "b", "c", "d")))
+                        .limit(hosts)
+                        .toList();
+            default -> NONE.zones;
+        };
         boolean hasPriorities = random.chance(0.35);
         List<Integer> priorities = hasPriorities
                 ? Stream.generate(() -> random.nextInt(4)).limit(hosts).toList()

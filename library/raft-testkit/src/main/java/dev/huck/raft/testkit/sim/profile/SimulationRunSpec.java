@@ -20,7 +20,11 @@ import org.jspecify.annotations.Nullable;
  * @param hasGroups whether the cluster has further groups
  */
 public record SimulationRunSpec(
-        long seed, Set<SimFaultKind> faults, long millis, @Nullable Set<String> only, boolean hasGroups) {
+        long seed,
+        Set<SimFaultKind> faults,
+        long millis,
+        @Nullable Set<String> only,
+        boolean hasGroups) {
 
     /** Makes immutable copies of the sets. */
     public SimulationRunSpec {

@@ -33,7 +33,10 @@ public final class SimDisk {
     private boolean topFolderNamesLost;
 
     /** An unsynced change of a folder: removes a name, adds a name, or both. */
-    private record NameChange(@Nullable String oldName, @Nullable String newName, @Nullable Inode inode) {
+    private record NameChange(
+            @Nullable String oldName,
+            @Nullable String newName,
+            @Nullable Inode inode) {
         boolean isIn(String folder) {
             return folderOf(oldName != null ? oldName : String.valueOf(newName)).equals(folder);
         }
