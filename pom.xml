@@ -69,6 +69,7 @@
       -Xep:ArrayRecordComponent:OFF
       -Xep:JavaLangClash:OFF
       -Xep:MissingSummary:OFF
+      -Xep:MixedMutabilityReturnType:OFF
       -Xep:StringSplitter:OFF
     </huck.errorprone>
     <huck.errorprone.main />
@@ -673,7 +674,6 @@
               <includeScope>runtime</includeScope>
               <includeGroupIds>${huck.app.groups}</includeGroupIds>
               <outputDirectory>${project.build.directory}/app/lib</outputDirectory>
-              <silent>true</silent>
             </configuration>
           </execution>
           <execution>
@@ -819,9 +819,12 @@
                       -Xplugin:ErrorProne
                       -Xep:NullAway:OFF
                       -Xep:AddressSelection:OFF
+                      -Xep:BoxingComparator:OFF
                       -Xep:CatchAndPrintStackTrace:OFF
                       -Xep:ClassCanBeStatic:OFF
                       -Xep:FutureReturnValueIgnored:OFF
+                      -Xep:InlineFormatString:OFF
+                      -Xep:JUnitMethodInvoked:OFF
                       -Xep:ThreadPriorityCheck:OFF
                       -Xep:UnusedMethod:OFF
                       -Xep:UnusedVariable:OFF

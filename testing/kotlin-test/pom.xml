@@ -67,7 +67,7 @@
     <plugins>
       <!-- The compiler keeps its default options, because a service must work without special ones.
            Surefire discards the system properties that the compiler sets at its start, if the tests of another module end
-           just then. So .mvn/jvm.config sets those properties (idea.*) for the whole build. -->
+           just then. So .mvn/jvm.config sets those properties (ide*) for the whole build. -->
       <plugin>
         <groupId>org.jetbrains.kotlin</groupId>
         <artifactId>kotlin-maven-plugin</artifactId>

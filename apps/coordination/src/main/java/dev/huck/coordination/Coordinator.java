@@ -112,6 +112,7 @@ public final class Coordinator
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void command(Applier applier, Command command) {
         Command complete = command;
         if (applier.caller() != Caller.NONE) {

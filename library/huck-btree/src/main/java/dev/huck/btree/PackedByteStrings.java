@@ -114,6 +114,7 @@ final class PackedByteStrings implements ByteStringList {
     }
 
     /** Replaces, inserts or removes a string. */
+    @SuppressWarnings("ReferenceEquality")
     private ByteStringList replace(int at, int old, byte[] string, int fresh) {
         if (count == old) {
             length = string.length;

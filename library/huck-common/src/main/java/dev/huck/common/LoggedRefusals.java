@@ -15,6 +15,7 @@ public final class LoggedRefusals {
     private LoggedRefusals() {}
 
     /** Makes a refusal the result of a logged write that the table declares, and otherwise throws the refusal. */
+    @SuppressWarnings("ReferenceEquality")
     public static void applyOrThrow(CommandException refusal, CommandTable table, Applier applier, Command command) {
         CommandSpec spec = applier.caller() == Caller.NONE ? table.spec(command) : null;
         if (spec == null || !(spec.flags().contains("write") || spec.flags().contains("may_replicate"))) {

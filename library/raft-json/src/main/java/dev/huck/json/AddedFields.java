@@ -110,6 +110,7 @@ final class AddedFields {
                 : ofState.firstChanged(json, state, pending::contains).map(Field::getName);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     boolean isSaved(Object owner, Field field, @Nullable Object value) throws JsonProcessingException {
         if (isPending(field)) {
             return false;

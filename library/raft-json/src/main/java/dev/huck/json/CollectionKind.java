@@ -90,6 +90,7 @@ record CollectionKind(String name, @Nullable String comparator) {
     }
 
     /** Tries an access, because {@code LinkedHashMap} does not reveal its mode. The map keeps its order. */
+    @SuppressWarnings("ReferenceEquality")
     private static boolean isAccessOrdered(LinkedHashMap<?, ?> map) {
         if (map.size() < 2) {
             return isCloneAccessOrdered(map);

@@ -40,6 +40,7 @@ final class CollectionViewDetector {
     }
 
     /** A view of a collection that the state does not hold is harmless, because no command can change the latter. */
+    @SuppressWarnings("ReferenceEquality")
     boolean isViewOfState(Object object) {
         if (mapViews.contains(object)) {
             return true;

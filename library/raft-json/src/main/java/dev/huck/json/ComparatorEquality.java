@@ -30,6 +30,7 @@ final class ComparatorEquality {
         return new ComparatorEquality(copies).matches(original, restored);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private boolean matches(@Nullable Object original, @Nullable Object restored) {
         if (original == null || restored == null || original == restored) {
             return original == restored;

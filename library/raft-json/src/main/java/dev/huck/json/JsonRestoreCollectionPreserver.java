@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * comparator or a class that JSON can't describe. Collections without a defined order are not preserved, so the
  * deserialized ones replace them.
  */
+@SuppressWarnings("ReferenceEquality")
 final class JsonRestoreCollectionPreserver {
     private record InitialCollection(AnnotatedMember field, Object collection) {}
 

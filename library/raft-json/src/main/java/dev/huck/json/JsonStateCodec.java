@@ -66,6 +66,7 @@ final class JsonStateCodec {
      * @param newestVersion the newest version that the program supports
      * @throws IOException if a restore would change the state; the message names the field
      */
+    @SuppressWarnings("ReferenceEquality")
     JsonStateCodec(Object state, int newestVersion) throws IOException {
         this.state = state;
         JsonMapper json;

@@ -208,6 +208,7 @@ final class JsonTrialRestore {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private @Nullable String difference(String field, String pointer, Object original, Object copy) {
         if (ObjectTraits.hasIdentity(original)) {
             Object first = copies.putIfAbsent(original, copy);

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class KotlinImplementation {
     private KotlinImplementation() {}
 
+    @SuppressWarnings("ReferenceEquality")
     static @Nullable Object invoke(Method method, Object implementation, @Nullable Object[] arguments)
             throws InvocationTargetException, IllegalAccessException {
         NonSuspendingContext context = new NonSuspendingContext(method.getName());

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Recognises sublists, and the range views and descending views of sorted collections. The JDK reveals neither their
  * bounds nor what they are views of, so a view counts as shared with the state whenever its elements allow that.
  */
+@SuppressWarnings("ReferenceEquality")
 final class RangeViewDetector {
     private enum Kind {
         /** One of the wrappers in {@link Collections}. */

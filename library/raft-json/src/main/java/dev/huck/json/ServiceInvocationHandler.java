@@ -142,6 +142,7 @@ final class ServiceInvocationHandler implements InvocationHandler {
                 : result;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     static @Nullable Object invokeLocally(Class<?> type, Object proxy, Method method, Object[] arguments)
             throws Throwable {
         Class<?> owner = method.getDeclaringClass();

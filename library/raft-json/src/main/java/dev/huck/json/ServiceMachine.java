@@ -83,6 +83,7 @@ abstract class ServiceMachine
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public final void command(Applier applier, Command command) {
         if (applier.caller() != Caller.NONE) {
             dispatcher.route(applier, command);

@@ -188,6 +188,7 @@ class FailedWriteTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @SuppressWarnings("EnumOrdinal")
     void stateEqualsThatOfAServiceWhichNeverGotTheFailedWrites(long seed) {
         Random random = new Random(seed);
         ServiceDriver failing = driver(ServiceTimers.DATES_PROTOCOL);

@@ -242,6 +242,7 @@ class JsonRestoreTest {
                 assertThrows(HuckException.StartFailed.class, () -> machine(initial)), "Office.trees", "comparator");
     }
 
+    @SuppressWarnings("CompareToZero")
     static final class ByPriority implements Comparator<Job> {
         private final boolean descending;
 

@@ -295,6 +295,7 @@ class ProgramCheckTest {
         void add();
     }
 
+    @SuppressWarnings("SameNameButDifferent")
     static final class Before implements Queue {
         enum Priority {
             URGENT,
@@ -307,6 +308,7 @@ class ProgramCheckTest {
         public void add() {}
     }
 
+    @SuppressWarnings("SameNameButDifferent")
     static final class Reordered implements Queue {
         enum Priority {
             BULK,

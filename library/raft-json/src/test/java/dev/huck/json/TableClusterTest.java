@@ -251,6 +251,7 @@ class TableClusterTest {
         String all();
     }
 
+    @SuppressWarnings("JavaInstantGetSecondsGetNano")
     static final class Asserting implements Letters {
         static final AtomicInteger INSTANCES = new AtomicInteger();
 

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.Comparator;
 import jnr.ffi.Pointer;
 import org.lmdbjava.BufferProxy;
+import org.lmdbjava.DbiFlagSet;
 
 /**
  * Passes LMDB's memory to Java as direct buffers and back. lmdbjava's own proxies use reflection on the JDK's buffers,
@@ -39,14 +40,20 @@ final class LmdbDirectBufferProxy extends BufferProxy<ByteBuffer> {
         return bytes;
     }
 
+    /** The log's keys are ordered by their bytes, so no flag matters. */
     @Override
-    protected Comparator<ByteBuffer> getUnsignedComparator() {
+    public Comparator<ByteBuffer> getComparator(DbiFlagSet flags) {
         return LmdbDirectBufferProxy::compareUnsigned;
     }
 
     @Override
-    protected Comparator<ByteBuffer> getSignedComparator() {
-        return ByteBuffer::compareTo;
+    protected boolean containsPrefix(ByteBuffer buffer, ByteBuffer prefix) {
+        throw new UnsupportedOperationException("the log searches no prefix");
+    }
+
+    @Override
+    protected ByteBuffer prefixSuccessor(ByteBuffer prefix) {
+        throw new UnsupportedOperationException("the log searches no prefix");
     }
 
     @Override

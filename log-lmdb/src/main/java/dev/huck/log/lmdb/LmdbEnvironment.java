@@ -4,7 +4,6 @@ import dev.huck.raft.api.Durability;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -58,13 +57,21 @@ final class LmdbEnvironment implements Closeable {
 
     /** The handles of the open LMDB environment and its two databases. */
     private record OpenDatabases(Env<ByteBuffer> env, Dbi<ByteBuffer> entries, Dbi<ByteBuffer> meta) {
+        private static Dbi<ByteBuffer> create(Env<ByteBuffer> env, String name) {
+            return env.dbiBuilder()
+                    .name(name)
+                    .nativeComparator()
+                    .flags(DbiFlags.MDB_CREATE)
+                    .open();
+        }
+
         static OpenDatabases of(Env<ByteBuffer> env, LmdbDiskOperations disk, Path file) throws IOException {
             try {
                 disk.afterOpen(file);
                 return new OpenDatabases(
                         env,
-                        disk.commit(file, () -> env.openDbi("entries", DbiFlags.MDB_CREATE)),
-                        disk.commit(file, () -> env.openDbi("meta", DbiFlags.MDB_CREATE)));
+                        disk.commit(file, () -> create(env, "entries")),
+                        disk.commit(file, () -> create(env, "meta")));
             } catch (IOException | RuntimeException | Error e) {
                 env.close();
                 throw e;
@@ -140,11 +147,12 @@ final class LmdbEnvironment implements Closeable {
         thread.setContextClassLoader(LmdbEnvironment.class.getClassLoader());
         try {
             fillLockFile(directory);
-            Env<ByteBuffer> env = Env.create(LmdbDirectBufferProxy.INSTANCE)
-                    .setMapSize(mapSize)
-                    .setMaxDbs(2)
-                    .setMaxReaders(MAX_READERS)
-                    .open(NativeEncodedPath.of(directory, Charset.defaultCharset()), flags(durability));
+            Env<ByteBuffer> env = Env.builder(LmdbDirectBufferProxy.INSTANCE)
+                    .mapSize(mapSize)
+                    .maxDbs(2)
+                    .maxReaders(MAX_READERS)
+                    .flags(flags(durability))
+                    .open(directory);
             return OpenDatabases.of(env, disk, directory.resolve(DATA_FILE));
         } catch (LmdbException e) {
             throw LmdbExceptionMapper.of(directory.resolve(DATA_FILE), "opening", e);
@@ -228,7 +236,7 @@ final class LmdbEnvironment implements Closeable {
     private Txn<ByteBuffer> beginRead() {
         while (true) {
             Txn<ByteBuffer> transaction = databases.env.txnRead();
-            if (lastTransaction() - transaction.getId() < 2) {
+            if (lastTransaction() - transaction.id() < 2) {
                 return transaction;
             }
             transaction.close();

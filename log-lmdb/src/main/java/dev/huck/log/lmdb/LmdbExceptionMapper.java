@@ -46,7 +46,7 @@ final class LmdbExceptionMapper {
      */
     private static boolean isShortWriteOnFullDisk(Path file, LmdbNativeException e) {
         try {
-            return e.getResultCode() == EIO && Files.getFileStore(file).getUsableSpace() < LOW_SPACE_BYTES;
+            return e.resultCode() == EIO && Files.getFileStore(file).getUsableSpace() < LOW_SPACE_BYTES;
         } catch (IOException unknown) {
             return false;
         }
@@ -54,6 +54,6 @@ final class LmdbExceptionMapper {
 
     private static boolean isDiskFull(LmdbNativeException e) {
         String message = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
-        return e.getResultCode() == ENOSPC || message.contains("edquot");
+        return e.resultCode() == ENOSPC || message.contains("edquot");
     }
 }

@@ -60,7 +60,7 @@ final class LmdbLogBoundsCodec {
 
     /** Writes both copies of the bounds record. */
     void put(Dbi<ByteBuffer> meta, Txn<ByteBuffer> transaction, LmdbLogState log) {
-        record.clear().put(FORMAT).putInt(0).putLong(transaction.getId());
+        record.clear().put(FORMAT).putInt(0).putLong(transaction.id());
         put(log.base());
         put(log.last());
         log.terms().termStarts().forEach(this::put);
@@ -86,7 +86,7 @@ final class LmdbLogBoundsCodec {
             ByteBuffer value = meta.get(transaction, key.rewind());
             if (value != null) {
                 try {
-                    return decode(value, transaction.getId());
+                    return decode(value, transaction.id());
                 } catch (IOException e) {
                     problem = e;
                 }

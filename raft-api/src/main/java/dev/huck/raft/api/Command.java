@@ -230,6 +230,7 @@ public final class Command {
      * @param other the other command
      * @return true if both commands use the same array
      */
+    @SuppressWarnings("ReferenceEquality")
     public boolean sharesArrayWith(Command other) {
         return bytes == other.bytes;
     }

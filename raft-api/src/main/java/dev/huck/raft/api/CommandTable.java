@@ -57,6 +57,7 @@ public final class CommandTable {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private record RetiredEntry(WriteHandler handler) implements TableEntry {
         @Override
         public void dispatch(Applier applier, Command command) {

@@ -256,6 +256,7 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         boolean ended = event instanceof ChannelInputShutdownEvent;
         boolean over = event == timeoutEvent && !isDecided;

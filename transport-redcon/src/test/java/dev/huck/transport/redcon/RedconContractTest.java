@@ -45,7 +45,7 @@ class RedconContractTest extends TransportContract {
                         .append("\r\n");
             }
 
-            /** The contract's engine answers only with bulk strings. */
+            // The contract's engine answers only with bulk strings.
             @Override
             public Result receive() throws IOException {
                 String header = wire.line();

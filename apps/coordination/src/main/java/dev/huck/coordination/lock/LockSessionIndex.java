@@ -57,7 +57,6 @@ final class LockSessionIndex {
         return byId.size() >= MAX_SESSIONS;
     }
 
-    /** Returns all sessions, ordered by id. */
     /** Returns the sessions with a greater id, in order. */
     Collection<LockSession> after(UUID id) {
         return Collections.unmodifiableCollection(byId.tailMap(id, false).values());

@@ -144,6 +144,7 @@ class RegistrationStormTest {
     }
 
     /** A coordinator that records its writes and ticks by their replicated time. */
+    @SuppressWarnings("ReferenceEquality")
     private static final class RecordingCoordinator implements Machine, UnescapedErrors {
         private final Coordinator coordinator = new Coordinator();
         private final Map<Long, Step> log;

@@ -64,6 +64,7 @@ final class StateMachineLoop {
         appliedListener = listener;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     void applyEntries(List<LogEntry> committed, List<? extends @Nullable ClientRequest @Nullable []> operations) {
         for (int i = 0; i < committed.size(); i++) {
             try {

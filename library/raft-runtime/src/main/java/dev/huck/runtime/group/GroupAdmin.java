@@ -48,7 +48,9 @@ final class GroupAdmin {
     /** The changes in progress, each of which returns whether it has ended. Used on the thread for groups. */
     private final List<Predicate<GroupDirectory>> waiting = new ArrayList<>();
 
+    @SuppressWarnings("UndefinedEquals")
     private final Set<CompletableFuture<Void>> unfinished = Collections.synchronizedSet(new LinkedHashSet<>());
+
     private volatile boolean isStopped;
 
     GroupAdmin(GroupNode node, EventThread thread, DirectoryClient directory, ReplicaSupervisor supervisor) {

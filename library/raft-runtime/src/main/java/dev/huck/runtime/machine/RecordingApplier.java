@@ -223,6 +223,7 @@ public final class RecordingApplier implements RedisApplier {
         return caller;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void requireRoutingPass() {
         if (caller == Caller.NONE) {
             throw new IllegalStateException("a command that is being applied can't be replaced");

@@ -263,7 +263,8 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     }
 
     /** Applies a configuration entry. If it raises the version, it may {@linkplain AddedState replace} the instance. */
-    @SuppressWarnings("NonAtomicVolatileUpdate") // only the state machine thread writes the field
+    @SuppressWarnings({"NonAtomicVolatileUpdate", "ReferenceEquality"
+    }) // only the state machine thread writes the field
     public void configured(Configuration to) {
         Machine next = machines.disk() == null
                 ? AddedState.reset(machine, configuration, to, clients.schemas(), machines)
@@ -299,6 +300,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
      *
      * @throws IOException if the state machine or the disk failed; the current instance must not serve any more
      */
+    @SuppressWarnings("ReferenceEquality")
     public void restoreNewest() throws IOException {
         isSuspended = false;
         DiskStateKeeper disk = machines.disk();

@@ -240,7 +240,7 @@ public final class WriteExecutor {
         }
     }
 
-    @SuppressWarnings("NullAway") // a mutation may return null to its own responder
+    @SuppressWarnings({"NullAway", "ReferenceEquality"}) // a mutation may return null to its own responder
     private void respond(
             Command command, @Nullable Object result, @Nullable Responder<Object> routed, ExactlyOneReplyGuard reply)
             throws StateMachineFault {

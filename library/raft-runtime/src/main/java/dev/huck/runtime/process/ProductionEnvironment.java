@@ -237,7 +237,7 @@ public final class ProductionEnvironment implements NodeEnvironment {
                 return FileVisitResult.CONTINUE;
             }
 
-            /** Ignores files that are deleted during the directory walk. */
+            // Ignores files that are deleted during the directory walk.
             @Override
             public FileVisitResult visitFileFailed(Path file, IOException e) {
                 return FileVisitResult.CONTINUE;
@@ -275,6 +275,7 @@ public final class ProductionEnvironment implements NodeEnvironment {
      * @param named the store named by the option, if any
      * @throws StartFailed if there is none to choose, or the log on disk is not recognised
      */
+    @SuppressWarnings("ReferenceEquality")
     static LogStoreProvider chooseLogStore(List<LogStoreProvider> all, Path directory, Optional<String> named)
             throws IOException {
         List<LogStoreProvider> onDisk =

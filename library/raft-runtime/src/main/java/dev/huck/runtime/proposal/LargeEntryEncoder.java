@@ -82,6 +82,7 @@ final class LargeEntryEncoder {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void ready(List<ClientRequest> writes, byte[] entry) {
         if (encodingWrites != writes) {
             return; // One of the writes has failed during the encoding, or the writes are being encoded again.

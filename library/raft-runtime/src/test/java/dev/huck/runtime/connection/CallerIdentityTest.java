@@ -42,6 +42,7 @@ final class CallerIdentityTest {
     }
 
     /** A state machine that serves only clients that have sent its own login command. */
+    @SuppressWarnings("ReferenceEquality")
     private static final class LoginRequiredMachine implements Machine {
         private long count;
         private final CommandTable commands = CommandTable.builder()

@@ -17,6 +17,7 @@ final class EntryCompressionTest {
     private static final long SEED = 11;
 
     @Test
+    @SuppressWarnings("ReferenceEquality")
     void compressedEntryDecodesToTheOriginalCommands() {
         SplittableRandom random = new SplittableRandom(SEED);
         for (int run = 0; run < 200; run++) {

@@ -63,6 +63,7 @@ class SnapshotLoadingTest {
 
     @Test
     @Tag("ci")
+    @SuppressWarnings("ReferenceEquality")
     void oldStateIsReleasedAndTheNodeIsNotReadyWhileALargeSnapshotIsLoaded() throws IOException {
         AtomicReference<Runnable> whileLoading = new AtomicReference<>();
         CommandProcessingFixture node =

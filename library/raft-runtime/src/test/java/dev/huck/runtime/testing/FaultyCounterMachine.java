@@ -42,6 +42,7 @@ public final class FaultyCounterMachine implements Machine {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void command(Applier applier, Command command) {
         switch (command.name()) {
             case "inc" -> applier.write(context -> ++count, Reply::integer);

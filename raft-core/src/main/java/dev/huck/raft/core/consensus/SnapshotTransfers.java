@@ -107,7 +107,7 @@ final class SnapshotTransfers {
                 .filter(member -> member != peer && !peer.skippedSources.contains(member.peer) && canServe(member))
                 .min(Comparator.<PeerProgress, Boolean>comparing(
                                 member -> raft.configuration().isVoter(member.peer))
-                        .thenComparing(this::snapshotsServedBy))
+                        .thenComparingLong(this::snapshotsServedBy))
                 .map(member -> member.peer)
                 .orElse(raft.self);
     }

@@ -147,7 +147,7 @@ class NodeShutdownAndFailureTest {
                         return thread;
                     }
 
-                    /** The constructor calls this method after it has posted that task. */
+                    // The constructor calls this method after it has posted that task.
                     @Override
                     public RandomGenerator random() {
                         if (logThread.isDone()) {

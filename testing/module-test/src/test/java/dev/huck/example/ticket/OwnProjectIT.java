@@ -133,7 +133,12 @@ class OwnProjectIT {
         Files.writeString(project.resolve("pom.xml"), pomWithoutClient());
         Path sources = Files.createDirectories(project.resolve("src/main/java/dev/huck/example/tickets"));
         Files.writeString(sources.resolve("Tickets.java"), block("README.md", "java", ""));
-        maven(project, "package", "dependency:copy-dependencies", "-DincludeScope=runtime");
+        maven(
+                project,
+                "package",
+                "dependency:copy-dependencies",
+                "-DincludeScope=runtime",
+                "-Dmaven.compiler.release=17");
         int next = 1;
         for (int release : new int[] {17, 25}) {
             Path java = InstalledJdks.java(release).orElse(null);

@@ -43,6 +43,7 @@ import org.slf4j.LoggerFactory;
  * last, because it may be a gateway. An address that never acknowledges a frame is also tried last the next time,
  * because another service may be listening there.
  */
+@SuppressWarnings("ReferenceEquality")
 public final class PeerLink {
     private static final Logger log = LoggerFactory.getLogger(PeerLink.class);
     private static final int CONNECT_TIMEOUT_MILLIS = 2000;

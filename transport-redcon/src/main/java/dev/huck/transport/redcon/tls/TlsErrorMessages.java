@@ -35,6 +35,7 @@ final class TlsErrorMessages {
      * @param alert the number of the alert that the other side sent; -1 for none
      * @param own this node's certificate
      */
+    @SuppressWarnings("ReferenceEquality")
     static String describe(Throwable failure, int alert, TlsIdentity own) {
         Throwable cause = failure;
         while (cause.getCause() != null && cause.getCause() != cause) {

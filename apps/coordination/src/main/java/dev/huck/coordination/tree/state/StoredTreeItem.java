@@ -54,6 +54,7 @@ public record StoredTreeItem(
         return node + ((TreeNodeContent.Blob) item.content).bytes().length;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     StoredTreeItem withoutElements() {
         TreeNodeContent outline = content.withoutElements();
         return outline == content ? this : new StoredTreeItem(outline, created, updated, deadline, session);

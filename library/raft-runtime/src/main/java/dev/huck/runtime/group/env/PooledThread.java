@@ -97,6 +97,7 @@ final class PooledThread {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     boolean isRunningAnother(Object user) {
         Object current = running;
         return current != null && current != user;

@@ -43,7 +43,7 @@ class ReplyOrderTest {
             expected.addAll(List.of("before " + i, "reply " + i, "after " + i, "last " + i));
         }
         while (!unanswered.isEmpty()) {
-            int i = unanswered.remove(random.nextInt(Math.min(5, unanswered.size())));
+            int i = unanswered.remove(/* index */ random.nextInt(Math.min(5, unanswered.size())));
             order.addBefore(slots.get(i), output("before " + i), null);
             take();
             slots.get(i).fill(output("reply " + i), null);

@@ -38,6 +38,7 @@ public final class HttpProtocol implements Protocol {
     }
 
     @Override
+    @SuppressWarnings("JdkObsolete")
     public Match match(ByteBuffer start) {
         String text = StandardCharsets.ISO_8859_1.decode(start.duplicate()).toString();
         int end = text.indexOf('\n');

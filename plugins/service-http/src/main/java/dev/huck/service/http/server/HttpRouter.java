@@ -32,7 +32,7 @@ final class HttpRouter {
      */
     HttpRouter(Map<String, Resource> byPath) {
         this.byPath = byPath.entrySet().stream()
-                .sorted(Comparator.comparing((Map.Entry<String, Resource> each) ->
+                .sorted(Comparator.comparingInt((Map.Entry<String, Resource> each) ->
                                 -each.getKey().length())
                         .thenComparing(Map.Entry::getKey))
                 .toList();

@@ -395,6 +395,7 @@ public final class SimProcess {
                 && String.valueOf(cause.getMessage()).contains(TOO_OLD);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static String text(Throwable cause) {
         StringBuilder text = new StringBuilder();
         for (Throwable each = cause; each != null; each = each.getCause()) {
