@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -271,21 +273,38 @@ final class ObjectGraph {
         }
     }
 
+    /** Keeps the entries that are still in their order, because a map may be large, and few of its keys change. */
     private static void refill(
             Map<@Nullable Object, @Nullable Object> map, @Nullable Object[] keys, @Nullable Object[] values) {
-        if (areSame(map.keySet().toArray(), keys)) {
-            int next = 0;
-            for (Map.Entry<@Nullable Object, @Nullable Object> entry : map.entrySet()) {
-                Object value = values[next++];
-                if (entry.getValue() != value) {
-                    entry.setValue(value);
-                }
+        if (map instanceof ConcurrentNavigableMap) {
+            map.clear(); // Its entries are read-only.
+        }
+        boolean isInNaturalOrder = map instanceof SortedMap<?, ?> sorted && sorted.comparator() == null;
+        List<Integer> missing = new ArrayList<>();
+        int next = 0;
+        for (var entries = map.entrySet().iterator(); entries.hasNext(); ) {
+            Map.Entry<@Nullable Object, @Nullable Object> entry = entries.next();
+            while (isInNaturalOrder && next < keys.length && isBefore(keys[next], entry.getKey())) {
+                missing.add(next++);
             }
-        } else {
-            map.clear();
-            for (int i = 0; i < keys.length; i++) {
-                map.put(keys[i], values[i]);
+            if (next == keys.length || entry.getKey() != keys[next]) {
+                entries.remove();
+            } else if (entry.getValue() != values[next++]) {
+                entry.setValue(values[next - 1]);
             }
         }
+        missing.forEach(index -> map.put(keys[index], values[index]));
+        for (; next < keys.length; next++) {
+            map.put(keys[next], values[next]);
+        }
+    }
+
+    @SuppressWarnings("unchecked") // The keys of one sorted map are comparable with each other.
+    private static boolean isBefore(@Nullable Object key, @Nullable Object other) {
+        return key != other
+                && key != null
+                && other != null
+                && IS_LEAF.get(key.getClass())
+                && ((Comparable<Object>) key).compareTo(other) < 0;
     }
 }

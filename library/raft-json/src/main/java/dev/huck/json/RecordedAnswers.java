@@ -65,6 +65,12 @@ final class RecordedAnswers {
         return next;
     }
 
+    /** Forgets the answers that the repeated writes have not taken. */
+    void endRepetition() {
+        answers.subList(next, answers.size()).clear();
+        next = -1;
+    }
+
     void clear() {
         answers.clear();
         next = -1;

@@ -43,6 +43,8 @@ final class UndoableState {
     private @Nullable ObjectGraph checkpoint;
     private long nanosLeft;
     private long bytesLeft;
+    /** The time that repetitions may still take, before a new checkpoint is cheaper. */
+    private long repetitionNanosLeft;
 
     UndoableState(Object state) {
         this.state = state;
@@ -80,9 +82,12 @@ final class UndoableState {
         } finally {
             answers.endRecording();
         }
-        nanosLeft -= System.nanoTime() - start;
-        bytesLeft -= WRITE_BYTES + bytes;
-        if (failure != null && !(failure instanceof CommandException)) {
+        boolean isAccident = failure != null && !(failure instanceof CommandException);
+        if (!isAccident) {
+            nanosLeft -= System.nanoTime() - start;
+            bytesLeft -= WRITE_BYTES + bytes;
+        }
+        if (isAccident) {
             discardEffects.run();
             undo(before);
         } else if (again == null || nanosLeft < 0 || bytesLeft < (long) ANSWER_BYTES * answers.size()) {
@@ -104,7 +109,8 @@ final class UndoableState {
             throw new AssertionError("the state can't be read: does another thread change it?", e);
         }
         checkpoint = graph;
-        nanosLeft = Math.max(MIN_NANOS, TIME_FACTOR * (System.nanoTime() - start));
+        repetitionNanosLeft = System.nanoTime() - start;
+        nanosLeft = Math.max(MIN_NANOS, TIME_FACTOR * repetitionNanosLeft);
         bytesLeft = Math.max(MIN_BYTES, BYTES_PER_SAVED_VALUE * graph.size());
         return graph;
     }
@@ -122,8 +128,10 @@ final class UndoableState {
 
     /** An {@link Error} makes the node rebuild its state from a snapshot. */
     private void undo(ObjectGraph before) {
+        boolean keepsCheckpoint = false;
         try {
             before.reset();
+            long start = System.nanoTime();
             answers.beginRepetition();
             for (Done each : done) {
                 RuntimeException failure = failureOf(each.write, NO_REPLY);
@@ -133,10 +141,15 @@ final class UndoableState {
                             "a write is not deterministic: it has run differently the second time", failure);
                 }
             }
+            answers.endRepetition();
+            repetitionNanosLeft -= System.nanoTime() - start;
+            keepsCheckpoint = repetitionNanosLeft > 0;
         } catch (RuntimeException e) {
             throw new AssertionError("a failed write can't be undone", e);
         } finally {
-            forget();
+            if (!keepsCheckpoint) {
+                forget();
+            }
         }
     }
 }

@@ -39,6 +39,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
@@ -91,6 +92,8 @@ class FailedWriteTest {
 
     static final class Everything implements Changes, RestoreListener {
         private final Map<Integer, Item> items = new TreeMap<>(Comparator.reverseOrder());
+        private final Map<Integer, Long> sorted = new TreeMap<>();
+        private final Map<Integer, Long> skipList = new ConcurrentSkipListMap<>();
         private final Set<Item> ranked = new TreeSet<>();
         private final PriorityQueue<Integer> queue = new PriorityQueue<>();
         private final Map<Integer, Long> recent = new LinkedHashMap<>(4, 0.75f, true);
@@ -134,7 +137,13 @@ class FailedWriteTest {
                 case 3 -> last.ifPresent(item -> item.numbers.add(key));
                 case 4 -> queue.add(drawn.nextInt(100) + drawn.ints(2, 0, 9).sum());
                 case 5 -> total.addAndGet(queue.isEmpty() ? 1 : queue.remove());
-                case 6 -> recent.merge(key, 1L, Long::sum);
+                case 6 -> {
+                    recent.merge(key, 1L, Long::sum);
+                    for (Map<Integer, Long> map : List.of(sorted, skipList)) {
+                        map.merge(key, 1L, Long::sum);
+                        map.remove(key * 3 % 7);
+                    }
+                }
                 case 7 -> timers.add(CallContext.schedule(Changes.class, Duration.ofDays(key + 1L), Changes::ring));
                 case 8 -> text.append(!timers.isEmpty() && CallContext.cancel(timers.remove() + key % 2) ? 'y' : 'n');
                 case 9 ->
@@ -161,6 +170,8 @@ class FailedWriteTest {
         public String describe() {
             return List.of(
                             items,
+                            sorted,
+                            skipList,
                             ranked,
                             queue,
                             recent,
