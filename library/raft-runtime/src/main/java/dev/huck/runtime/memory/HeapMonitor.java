@@ -181,7 +181,8 @@ public final class HeapMonitor {
     }
 
     /** Counts what the next snapshots need as used. Thread-safe. */
-    public void reserveForSnapshots() {
+    public synchronized void reserveForSnapshots() {
+        collectedIndex = -1; // A full heap is measured again soon, although it applies no writes.
         reservedBytes = Math.max(0, accounts.snapshotBytes() - heap.max() / 100 * SPARE_PERCENT_FOR_SNAPSHOTS);
     }
 
