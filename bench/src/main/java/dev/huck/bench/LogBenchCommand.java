@@ -192,6 +192,7 @@ final class LogBenchCommand implements Callable<Integer> {
         return level.name().toLowerCase(Locale.ROOT);
     }
 
+    @SuppressWarnings("AnnotateFormatMethod")
     private static void print(String format, Object... values) {
         System.out.printf(Locale.ROOT, format, values);
     }

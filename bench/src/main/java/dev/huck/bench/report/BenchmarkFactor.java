@@ -17,9 +17,10 @@ record BenchmarkFactor(String title, Function<BenchmarkCase, Object> value, Comp
             new BenchmarkFactor("durability", BenchmarkCase::durability, comparing(BenchmarkCase::durability)),
             new BenchmarkFactor("backend", BenchmarkCase::backend, comparing(BenchmarkCase::backend)),
             new BenchmarkFactor("command", BenchmarkCase::operation, comparing(BenchmarkCase::operation)),
-            new BenchmarkFactor("connections", BenchmarkCase::connections, comparing(BenchmarkCase::connections)),
-            new BenchmarkFactor("pipeline", BenchmarkCase::pipeline, comparing(BenchmarkCase::pipeline)),
-            new BenchmarkFactor("size", BenchmarkCase::size, comparing(BenchmarkCase::size)));
+            new BenchmarkFactor(
+                    "connections", BenchmarkCase::connections, Comparator.comparingInt(BenchmarkCase::connections)),
+            new BenchmarkFactor("pipeline", BenchmarkCase::pipeline, Comparator.comparingInt(BenchmarkCase::pipeline)),
+            new BenchmarkFactor("size", BenchmarkCase::size, Comparator.comparingInt(BenchmarkCase::size)));
 
     /** Returns this factor's value in a benchmark case, as text. */
     String of(BenchmarkCase cell) {

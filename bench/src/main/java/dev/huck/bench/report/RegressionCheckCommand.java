@@ -73,7 +73,7 @@ public final class RegressionCheckCommand implements Callable<Integer> {
             try (Stream<Path> folders = Files.list(runs)) {
                 return folders.map(folder -> folder.resolve("results.json"))
                         .filter(Files::exists)
-                        .max(Comparator.comparing(file -> file.toFile().lastModified()))
+                        .max(Comparator.comparingLong(file -> file.toFile().lastModified()))
                         .orElseThrow(() -> new IOException("no results below " + runs));
             }
         }

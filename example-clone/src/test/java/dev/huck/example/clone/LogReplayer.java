@@ -107,6 +107,7 @@ final class LogReplayer {
         return new String(bytes, ISO_8859_1);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private final class EntryContext extends StandaloneWriteContext implements RedisApplier {
         private final Caller caller;
         private final long index;

@@ -372,6 +372,7 @@ final class SynchronousTestNode implements TestCommandSender {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private final class CommandPass extends StandaloneWriteContext implements RedisApplier {
         private final RecordedReply reply;
         private final Caller caller;

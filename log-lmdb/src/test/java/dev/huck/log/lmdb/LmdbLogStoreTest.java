@@ -69,9 +69,9 @@ class LmdbLogStoreTest {
                 LmdbEnvironment.open(directory, LmdbDiskOperations.REAL, Durability.HIGH, LmdbEnvironment.MAP_SIZE);
         LogDirectory lock = LogDirectory.lock(directory.toRealPath());
         try (LogStore store = LmdbLogStore.open(lock, environment, Durability.HIGH)) {
-            long before = environment.read(Txn::getId);
+            long before = environment.read(Txn::id);
             store.append(entries(1, 5000, 100));
-            long after = environment.read(Txn::getId);
+            long after = environment.read(Txn::id);
             assertEquals(before + 1, after);
         }
     }

@@ -17,6 +17,7 @@ final class PostgresBank implements AutoCloseable {
     /** PostgreSQL refuses to run as root. */
     private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
 
+    @SuppressWarnings("InlineFormatString")
     private static final String SCHEMA = """
             CREATE TABLE accounts (id int PRIMARY KEY, balance bigint NOT NULL CHECK (balance >= 0)) WITH (fillfactor = 90);
             INSERT INTO accounts SELECT id, %d FROM generate_series(0, %d - 1) id;
@@ -26,6 +27,7 @@ final class PostgresBank implements AutoCloseable {
             END $$;
             """;
 
+    @SuppressWarnings("InlineFormatString")
     private static final String SCRIPT = """
             \\set payer random(0, %1$d - 1)
             \\set payee random(0, %1$d - 1)

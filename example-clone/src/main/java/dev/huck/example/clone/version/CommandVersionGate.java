@@ -202,6 +202,7 @@ public final class CommandVersionGate {
     }
 
     /** Dispatches a command from a table, both when the command is routed and when it is applied. */
+    @SuppressWarnings("ReferenceEquality")
     public void dispatch(CommandTable commands, Applier applier, Command command) {
         int applied = appliedVersion;
         boolean mayBeNew = applied < REDIS_7_4_VERSION || (applied < HUCK_2_VERSION && lacksSyntax(applied, command));

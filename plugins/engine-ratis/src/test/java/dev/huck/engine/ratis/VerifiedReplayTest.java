@@ -58,6 +58,7 @@ class VerifiedReplayTest {
     }
 
     @Nested
+    @SuppressWarnings("ReferenceEquality")
     final class OnHuck extends Cases {
         OnHuck() {
             super("raft");

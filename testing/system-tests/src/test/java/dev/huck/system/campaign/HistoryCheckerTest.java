@@ -143,7 +143,7 @@ class HistoryCheckerTest {
     }
 
     /** An anomaly that the test inserts into a generated history. */
-    private enum Anomaly {
+    enum Anomaly {
         LOST_WRITE,
         STALE_READ,
         DUPLICATED_INCREMENT

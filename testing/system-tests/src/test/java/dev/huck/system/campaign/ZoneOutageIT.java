@@ -148,7 +148,7 @@ class ZoneOutageIT {
             assertTrue(
                     System.nanoTime() - since < MAX_OUTAGE.toNanos(), fault + ": these keys are not served: " + left);
             if (isServed(nodes.get(left.get(0) % nodes.size()), left.get(0))) {
-                left.remove(0);
+                left.remove(/* index */ 0);
             }
         }
         System.out.println(fault + ": all keys were read and written after "

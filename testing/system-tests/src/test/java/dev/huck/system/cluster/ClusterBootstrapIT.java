@@ -52,7 +52,7 @@ class ClusterBootstrapIT {
             String known = free.get(0) + "," + free.get(1) + "," + free.get(2);
             try (ClusterProcesses cluster = new ClusterProcesses(
                     folder.resolve("start" + start),
-                    () -> new ClusterProcesses.NodeLocation("127.0.0.1", free.remove(0), List.of()))) {
+                    () -> new ClusterProcesses.NodeLocation("127.0.0.1", free.remove(/* index */ 0), List.of()))) {
                 List<String> options = List.of("-j", known, "--expect", "3");
                 for (int i = 0; i < 3; i++) {
                     cluster.prepare(options);
@@ -106,7 +106,7 @@ class ClusterBootstrapIT {
         List<Integer> free = freePorts(3);
         String known = free.get(0) + "," + free.get(1) + "," + free.get(2);
         try (ClusterProcesses cluster = new ClusterProcesses(
-                folder, () -> new ClusterProcesses.NodeLocation("127.0.0.1", free.remove(0), List.of()))) {
+                folder, () -> new ClusterProcesses.NodeLocation("127.0.0.1", free.remove(/* index */ 0), List.of()))) {
             List<String> options = List.of("-j", known, "--expect", "3");
             NodeProcess one = cluster.prepare(options).start();
             NodeProcess other = cluster.prepare(options).start();

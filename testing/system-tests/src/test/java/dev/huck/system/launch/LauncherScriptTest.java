@@ -508,7 +508,7 @@ class LauncherScriptTest {
         return home;
     }
 
-    private enum BuildLockMode {
+    enum BuildLockMode {
         FLOCK,
         NO_FLOCK,
         NO_FLOCK_AFTER_A_KILLED_BUILD

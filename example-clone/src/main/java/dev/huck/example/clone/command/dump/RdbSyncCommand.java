@@ -73,6 +73,7 @@ public final class RdbSyncCommand {
     }
 
     /** Handles the internal commands of a {@link StateAccess}, and notes a handshake. Returns false if the command is still to be handled. */
+    @SuppressWarnings("ReferenceEquality")
     public boolean route(Applier applier, Command command) {
         if (command.name().equals("replconf") && applier.caller() != Caller.NONE) {
             FollowerHandshake.record(applier.caller().remote(), command);

@@ -210,6 +210,7 @@ public final class RedisImportCommands {
         return fields;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static void checkVersion(Caller caller, Command command) {
         if (caller != Caller.NONE && isCopy(command) && caller.version() < CommandVersionGate.REDIS_8_VERSION) {
             throw caller.version() == 0

@@ -102,6 +102,7 @@ public final class ShardCheckCommands {
     }
 
     /** Called by any thread that routes a command. */
+    @SuppressWarnings("ReferenceEquality")
     public void beforeCommand(CommandTable commands, Caller caller, Command command) {
         if (command.name().equals(NAME)) {
             CommandVersionGate.checkReplicationBeforeProposal(caller);

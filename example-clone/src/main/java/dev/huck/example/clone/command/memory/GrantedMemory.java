@@ -95,6 +95,7 @@ public final class GrantedMemory {
      * A client's later commands wait only for a write that was routed as blocking. The settings may change before the write is
      * applied, so routing errs on that side.
      */
+    @SuppressWarnings("ReferenceEquality")
     private boolean mayBlock(Caller caller, long length) {
         ReplicatedSettings settings = database.settings();
         long longString = settings.heapSize() / LONG_STRING_DIVISOR;

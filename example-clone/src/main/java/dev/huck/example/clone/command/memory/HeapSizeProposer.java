@@ -45,6 +45,7 @@ public final class HeapSizeProposer {
      * Called when a command is routed. Proposes the heap size if the command is a write and the replicated size
      * differs.
      */
+    @SuppressWarnings("ReferenceEquality")
     public void beforeCommand(Caller caller, Command command) {
         long logged = database.settings().heapSize();
         // Small differences are ignored, because servers of the same model seldom have exactly the same memory.

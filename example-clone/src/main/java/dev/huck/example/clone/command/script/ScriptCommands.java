@@ -132,6 +132,7 @@ public final class ScriptCommands {
     }
 
     /** Refuses a script before it is proposed if some member can't run scripts. */
+    @SuppressWarnings("ReferenceEquality")
     public void route(Applier applier, Command command) {
         Caller caller = applier.caller();
         if (caller != Caller.NONE
@@ -147,6 +148,7 @@ public final class ScriptCommands {
     }
 
     /** Replaces a script with {@link #forLog}. Returns false if the command is unchanged. */
+    @SuppressWarnings("ReferenceEquality")
     public static boolean attachCaller(Applier applier, Command command) {
         Command logged = applier.caller() == Caller.NONE ? command : forLog(applier.caller(), command);
         boolean isWrapped = !logged.name().equals(command.name());

@@ -184,6 +184,7 @@ public final class TransactionCommands {
      *
      * @return false if the command has nothing to do with a transaction
      */
+    @SuppressWarnings("ReferenceEquality")
     public boolean route(Applier applier, Command command) {
         Caller caller = applier.caller();
         if (caller == Caller.NONE) {
