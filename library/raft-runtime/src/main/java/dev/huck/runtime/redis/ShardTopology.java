@@ -76,7 +76,7 @@ final class ShardTopology {
                 .mapToObj(directory::shard)
                 .mapToLong(group -> group == null ? 0 : group.leader().term())
                 .sum();
-        currentEpoch = (terms + 1) * shards;
+        currentEpoch = ((terms + 1) * shards) & Long.MAX_VALUE;
 
         Map<Integer, Master> ofWholeMembers = new HashMap<>();
         for (int member = 0; member < members.size(); member++) {
@@ -101,7 +101,7 @@ final class ShardTopology {
                 master.epoch = group.leader().term() * shards + shard + 1;
                 masters.add(master);
             } else if (master.ranges.isEmpty()) {
-                master.epoch = terms * shards + shard + 1;
+                master.epoch = (terms * shards + shard + 1) & Long.MAX_VALUE; // Terms are large after a restore.
             }
             assign(master, shard);
             addReplicas(master, group, shard);

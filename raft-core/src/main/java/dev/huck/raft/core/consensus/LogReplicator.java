@@ -110,10 +110,10 @@ final class LogReplicator {
 
     /**
      * Returns a new stream id. The id contains the term, so a reply from an earlier term is never mistaken for a reply
-     * in this term.
+     * in this term. Followers take the highest id, so it must be positive, also for the large terms that follow a restore.
      */
     long newStream() {
-        return (raft.term << 24) | ++streams;
+        return ((raft.term % (1L << 38)) << 24) + ++streams;
     }
 
     /**

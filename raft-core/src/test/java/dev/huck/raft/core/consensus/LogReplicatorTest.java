@@ -20,6 +20,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests elections, log replication and commitment (Raft §5). */
 class LogReplicatorTest {
@@ -452,6 +454,20 @@ class LogReplicatorTest {
         assertEquals(
                 List.of("after"),
                 behind.commands().stream().filter(c -> c.equals("after")).toList());
+    }
+
+    /** After a restore, a term is a time in microseconds, so any of its bits may be set. */
+    @ParameterizedTest
+    @ValueSource(longs = {1L << 31, 1L << 38, 1L << 39, (1L << 52) - 100})
+    void entriesAreCommittedInALargeTerm(long term) {
+        ScriptedRaftCluster cluster = ScriptedRaftCluster.of(3).start();
+        cluster.host(1).step(new RaftEvent.MessageReceived(new RaftMessage.VoteReply(2, 1, term, false)));
+        cluster.run(3000);
+        ScriptedNode leader = cluster.elect();
+        cluster.propose(leader, "a");
+        cluster.run(300);
+        assertTrue(leader.runningRaft().term() > term);
+        assertEquals(List.of("a"), leader.commands());
     }
 
     @Test
