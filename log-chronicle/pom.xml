@@ -66,14 +66,5 @@
         </dependency>
       </dependencies>
     </profile>
-    <profile>
-      <id>jdk-that-warns-of-unsafe</id>
-      <activation>
-        <jdk>[23,)</jdk>
-      </activation>
-      <properties>
-        <huck.test.jvm>@${project.basedir}/src/main/resources/META-INF/chronicle-jvm.args --sun-misc-unsafe-memory-access=allow</huck.test.jvm>
-      </properties>
-    </profile>
   </profiles>
 </project>

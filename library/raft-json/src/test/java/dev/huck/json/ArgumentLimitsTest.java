@@ -272,15 +272,14 @@ class ArgumentLimitsTest {
     }
 
     @Test
-    void keysThatJacksonRefusesAreStillReplayedAndSaved() throws IOException {
-        // Jackson's own hash code of a name ignores the order of the blocks after the twelfth byte.
+    void keysThatJacksonMayRefuseAreStillReplayedAndSaved() throws IOException {
+        // Before Jackson 2.23.1, its own hash code of a name ignores the order of the blocks after the twelfth byte.
         Map<String, Integer> colliding = new LinkedHashMap<>();
         IntStream.range(0, 1 << 14)
                 .filter(bits -> Integer.bitCount(bits) == 7)
                 .forEach(bits -> colliding.put("twelve bytes" + blocks(bits, "abcd", "efgh"), bits));
         ValueCodec maps = new ValueCodec(ValueCodec.JSON.constructType(new TypeReference<Map<String, Integer>>() {}));
         Command command = Command.of("call", maps.toArgument(colliding));
-        assertThrows(IllegalArgumentException.class, () -> maps.checkArgument(command, 0));
         assertEquals(colliding, maps.fromArgument(command, 0));
         for (Map<String, Integer> keys :
                 List.of(colliding, Map.of(HALF_EMOJI, 1), Map.of("😀é\\" + "😀".substring(1), 1))) {

@@ -174,7 +174,7 @@ public final class WriteExecutor {
                 requireResult(machine, command, context, e);
             }
             context.failed();
-            if (!(e instanceof CommandException || e instanceof MissingArgumentException)) {
+            if (!isRefusal(e)) {
                 failures.add(command.name(), context);
             }
             replyWithError(command, context.index(), e, reply);
@@ -401,5 +401,9 @@ public final class WriteExecutor {
 
     private static String printable(String name) {
         return name.length() <= 64 ? name : name.substring(0, 64);
+    }
+
+    private static boolean isRefusal(RuntimeException thrown) {
+        return thrown instanceof CommandException || thrown instanceof MissingArgumentException;
     }
 }
