@@ -104,7 +104,7 @@ final class ProgramCheck {
             UnsavedFieldCheck fields = new UnsavedFieldCheck(code, state);
             Set<Body> loads = reachableFrom(Stream.concat(
                     methodsOf(RestoreListener.class, "afterRestore"), methodsOf(Snapshottable.class, "restore")));
-            mistakes.addAll(fields.lostCollections(writes, calls, loads));
+            mistakes.addAll(fields.lostFields(writes, calls, loads));
             if (!StateFieldTypes.of(state).hasTables()) {
                 mistakes.addAll(fields.forgottenFields(
                         writes, reachableFrom(methodsOf(Snapshottable.class, "snapshot")), loads));

@@ -4,7 +4,6 @@ import dev.huck.json.ProgramCode.Body;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,15 +16,11 @@ import org.objectweb.asm.tree.FieldInsnNode;
 import org.objectweb.asm.tree.FieldNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.VarInsnNode;
-import org.objectweb.asm.tree.analysis.Analyzer;
-import org.objectweb.asm.tree.analysis.AnalyzerException;
-import org.objectweb.asm.tree.analysis.Frame;
-import org.objectweb.asm.tree.analysis.SourceInterpreter;
 import org.objectweb.asm.tree.analysis.SourceValue;
 
 /** Finds the fields of a state that writes change, and that a restart would lose. */
 final class UnsavedFieldCheck {
-    private static final Pattern COLLECTION =
+    static final Pattern COLLECTION =
             Pattern.compile("Ljava/util/(concurrent/)?\\w*(Map|Set|List|Queue|Deque|Collection);");
     private static final Pattern FILLS = Pattern.compile("(add|put|offer|compute|merge|push).*");
 
@@ -40,16 +35,21 @@ final class UnsavedFieldCheck {
 
     private final ProgramCode code;
     private final Class<?> state;
-    private final Map<Body, Frame<SourceValue>[]> frames = new HashMap<>();
+    private final DataFlow flow = new DataFlow();
 
     UnsavedFieldCheck(ProgramCode code, Class<?> state) {
         this.code = code;
         this.state = state;
     }
 
-    private List<FieldNode> instanceFields() {
+    private List<FieldNode> fields() {
         return code.superclasses(Type.getInternalName(state)).stream()
                 .flatMap(type -> type.fields.stream())
+                .toList();
+    }
+
+    private List<FieldNode> instanceFields() {
+        return fields().stream()
                 .filter(field -> (field.access & Opcodes.ACC_STATIC) == 0)
                 .toList();
     }
@@ -59,30 +59,44 @@ final class UnsavedFieldCheck {
     }
 
     /**
-     * Returns a sentence for each {@code transient} collection that writes fill, and that a method queries without filling it as a
-     * cache would.
+     * Returns a sentence for each {@code transient} or static collection that writes fill, and that is not used as a cache, and for each
+     * {@code transient} counter of ids.
      *
      * @param loads the methods that run when a snapshot is loaded
      */
-    List<String> lostCollections(Set<Body> writes, Set<Body> calls, Set<Body> loads) {
+    List<String> lostFields(Set<Body> writes, Set<Body> calls, Set<Body> loads) {
+        List<FieldNode> saved =
+                instanceFields().stream().filter(field -> !isTransient(field)).toList();
         List<String> mistakes = new ArrayList<>();
-        for (FieldNode field : instanceFields()) {
-            if (isTransient(field)
-                    && COLLECTION.matcher(field.desc).matches()
-                    && !isAccessed(field, loads)
-                    && calls.stream()
-                            .map(body -> uses(field, body))
-                            .anyMatch(uses -> uses.containsKey(Use.QUERIES)
-                                    && !uses.containsKey(Use.FILLS)
-                                    && !uses.containsKey(Use.ASSIGNS))) {
-                placeOf(Use.FILLS, field, writes)
-                        .ifPresent(
-                                place -> mistakes.add(
-                                        place + " fills the transient field " + field.name
-                                                + ", which is empty after a restart: rebuild it in a RestoreListener, or remove transient."));
+        for (FieldNode field : fields()) {
+            if (saved.contains(field) || !isAccessed(field, writes) || isAccessed(field, loads)) {
+                continue;
+            }
+            UnsavedValueUse use = new UnsavedValueUse(code, flow, field, saved);
+            List<Body> writers =
+                    writes.stream().filter(body -> isAccessed(field, body)).toList();
+            String advice =
+                    isTransient(field) ? "rebuild it in a RestoreListener, or remove transient." : "remove static.";
+            String name = (isTransient(field) ? " the transient field " : " the static field ") + field.name;
+            if (!COLLECTION.matcher(field.desc).matches()) {
+                writers.stream()
+                        .flatMap(body -> use.counterIn(body).map(body::placeOf).stream())
+                        .limit(1)
+                        .forEach(place ->
+                                mistakes.add(place + " counts in" + name + ", which is 0 after a restart: " + advice));
+            } else if (calls.stream().anyMatch(body -> onlyQueries(field, body))
+                    || writers.stream().anyMatch(use::isIndexIn)) {
+                placeOf(Use.FILLS, field, writers)
+                        .ifPresent(place ->
+                                mistakes.add(place + " fills" + name + ", which is empty after a restart: " + advice));
             }
         }
         return mistakes;
+    }
+
+    /** A cache is filled where it is queried. */
+    private boolean onlyQueries(FieldNode field, Body body) {
+        return uses(field, body).keySet().equals(Set.of(Use.QUERIES));
     }
 
     /** Returns a sentence for each field that writes change, and that neither saving nor loading a snapshot touches. */
@@ -139,7 +153,7 @@ final class UnsavedFieldCheck {
             if (instruction.getOpcode() == Opcodes.PUTFIELD && isAccess(instruction, field)) {
                 uses.putIfAbsent(Use.ASSIGNS, instruction);
             } else if (instruction instanceof MethodInsnNode call) {
-                List<SourceValue> operands = operandsOf(call, body);
+                List<SourceValue> operands = flow.operandsOf(call, body);
                 for (int i = 0; i < operands.size(); i++) {
                     if (operands.get(i).insns.stream().anyMatch(source -> isAccess(source, field))) {
                         boolean isReceiver = i == 0 && call.getOpcode() != Opcodes.INVOKESTATIC;
@@ -164,49 +178,12 @@ final class UnsavedFieldCheck {
         for (AbstractInsnNode instruction : body.method().instructions) {
             if (instruction instanceof MethodInsnNode call
                     && code.find(call.owner).isEmpty()
-                    && operandsOf(call, body).stream()
+                    && flow.operandsOf(call, body).stream()
                             .flatMap(operand -> operand.insns.stream())
                             .anyMatch(source -> source instanceof VarInsnNode load && load.var == 0)) {
                 return true;
             }
         }
         return false;
-    }
-
-    /** Returns the receiver and the arguments of a call, each with the instructions that can have produced it. */
-    private List<SourceValue> operandsOf(MethodInsnNode call, Body body) {
-        Frame<SourceValue> frame = frames.computeIfAbsent(body, UnsavedFieldCheck::analyze)[
-                body.method().instructions.indexOf(call)];
-        List<SourceValue> operands = new ArrayList<>();
-        int count = Type.getArgumentTypes(call.desc).length + (call.getOpcode() == Opcodes.INVOKESTATIC ? 0 : 1);
-        for (int i = count; frame != null && i > 0; i--) {
-            operands.add(frame.getStack(frame.getStackSize() - i));
-        }
-        return operands;
-    }
-
-    private static Frame<SourceValue>[] analyze(Body body) {
-        try {
-            return new Analyzer<>(new FieldTracer()).analyze(body.owner().name, body.method());
-        } catch (AnalyzerException e) {
-            throw new IllegalStateException("the JVM has accepted code that is invalid", e);
-        }
-    }
-
-    /** Follows a field's value through local variables and casts. */
-    private static final class FieldTracer extends SourceInterpreter {
-        FieldTracer() {
-            super(Opcodes.ASM9);
-        }
-
-        @Override
-        public SourceValue copyOperation(AbstractInsnNode instruction, SourceValue value) {
-            return value.insns.isEmpty() ? super.copyOperation(instruction, value) : value;
-        }
-
-        @Override
-        public SourceValue unaryOperation(AbstractInsnNode instruction, SourceValue value) {
-            return instruction.getOpcode() == Opcodes.CHECKCAST ? value : super.unaryOperation(instruction, value);
-        }
     }
 }

@@ -24,11 +24,15 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
@@ -188,6 +192,90 @@ class ProgramCheckTest {
         }
     }
 
+    static final class LostUniqueIndex implements Jobs {
+        private final Map<Integer, String> jobs = new TreeMap<>();
+        private final transient Map<String, Integer> byOwner = new TreeMap<>();
+
+        @Override
+        public String add(String owner) {
+            if (byOwner.containsKey(owner)) {
+                return "taken";
+            }
+            byOwner.put(owner, jobs.size());
+            return store(owner);
+        }
+
+        private String store(String owner) {
+            jobs.put(jobs.size(), owner);
+            return owner;
+        }
+    }
+
+    static final class LostSet implements Jobs {
+        private final Map<Integer, String> jobs = new TreeMap<>();
+        private static final Set<String> OWNERS = new TreeSet<>();
+
+        @Override
+        public String add(String owner) {
+            if (OWNERS.add(owner)) {
+                jobs.put(jobs.size(), owner);
+            }
+            return owner;
+        }
+    }
+
+    static final class LostLists implements Jobs {
+        private final Map<Integer, String> jobs = new TreeMap<>();
+        private final transient Map<String, List<Integer>> byOwner = new TreeMap<>();
+
+        @Override
+        public String add(String owner) {
+            jobs.put(jobs.size(), owner);
+            byOwner.computeIfAbsent(owner, any -> new ArrayList<>()).add(jobs.size());
+            return String.valueOf(byOwner.get(owner));
+        }
+    }
+
+    static final class LostCounter implements Jobs {
+        private final Map<Integer, String> jobs = new TreeMap<>();
+        private transient int lastId;
+
+        @Override
+        public String add(String owner) {
+            jobs.put(++lastId, owner);
+            return owner;
+        }
+    }
+
+    static final class CachesAndMeters implements Jobs {
+        private static final Logger LOG = LoggerFactory.getLogger(CachesAndMeters.class);
+        private static final Map<String, Pattern> PATTERNS = new ConcurrentHashMap<>();
+        private static final Set<String> RESERVED = Set.of("root");
+        private final Map<Integer, String> jobs = new TreeMap<>();
+        private final transient Map<String, String> lowerCase = new TreeMap<>();
+        private final transient Set<String> greeted = new TreeSet<>();
+        private transient long calls;
+
+        @Override
+        public String add(String owner) {
+            if (++calls % 1000 == 0 || greeted.add(owner)) {
+                LOG.debug("call {} is by {}", calls, owner);
+            }
+            String name = lowerCase.get(owner);
+            if (name == null) {
+                name = owner.toLowerCase(Locale.ROOT);
+                lowerCase.put(owner, name);
+            }
+            if (!RESERVED.contains(name)
+                    && PATTERNS.computeIfAbsent(".*", Pattern::compile)
+                            .matcher(name)
+                            .matches()) {
+                jobs.put(jobs.size(), name);
+            }
+            return name;
+        }
+    }
+
     static final class Harmless implements Jobs {
         private static final Logger LOG = LoggerFactory.getLogger(Harmless.class);
         private static final AtomicLong CALLS = new AtomicLong();
@@ -238,6 +326,10 @@ class ProgramCheckTest {
                         "changes the static field ProgramCheckTest.StaticObjects.IDS"),
                 Arguments.of(new StaticObjects(), "Objects.add", "uses ProgramCheckTest.StaticObjects.RANDOM"),
                 Arguments.of(new StaticObjects(), "Objects.add", "uses ProgramCheckTest.StaticObjects.clock"),
+                Arguments.of(new LostUniqueIndex(), "LostUniqueIndex.add", "fills the transient field byOwner"),
+                Arguments.of(new LostSet(), "LostSet.add", "fills the static field OWNERS"),
+                Arguments.of(new LostLists(), "LostLists.add", "fills the transient field byOwner"),
+                Arguments.of(new LostCounter(), "LostCounter.add", "counts in the transient field lastId"),
                 Arguments.of(new LostIndex(), "LostIndex.add", "fills the transient field byOwner"),
                 Arguments.of(
                         new ForgetsAField(),
@@ -259,7 +351,8 @@ class ProgramCheckTest {
 
     @Test
     void harmlessProgramsPass() {
-        for (Jobs implementation : List.of(new Harmless(), new RebuiltIndex(), new SavesByReflection())) {
+        for (Jobs implementation :
+                List.of(new Harmless(), new CachesAndMeters(), new RebuiltIndex(), new SavesByReflection())) {
             assertTrue(TestService.of(Jobs.class, implementation)
                     .proxy()
                     .add("anna")
