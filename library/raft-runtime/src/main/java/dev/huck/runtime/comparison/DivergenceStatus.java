@@ -141,7 +141,8 @@ public final class DivergenceStatus {
         }
         return own != null && clock.getAsLong() - rebuiltAt < REBUILD_REPORTED_NANOS
                 ? state + " differed from that on the other nodes (" + own.location()
-                        + "), and was rebuilt: look for nondeterministic code, or faulty hardware."
+                        + "), and was rebuilt: writes that this node has answered meanwhile may have had other results."
+                        + " Look for nondeterministic code, a read that changes the state, or faulty hardware."
                 : null;
     }
 

@@ -60,7 +60,9 @@ public final class VersionSnapshotTrigger {
         if (index < releaseIndex || (raised != null && index < raised.index())) {
             replicator.requestPersist();
         } else if (raised != null && unsaved.compareAndSet(raised, null)) {
-            LOG.info("version {} is in use, and this node no longer needs the older versions", raised.machine());
+            LOG.info(
+                    "version {} is in use, and this node no longer needs the older versions, except for pending timers and migrations",
+                    raised.machine());
         }
     }
 }
