@@ -116,7 +116,7 @@ final class JsonMachine implements Machine, SchemaAware, MemoryAccount {
 
     @Override
     public Map<String, Long> memoryByKind() {
-        return Map.of(SNAPSHOT, codec.size().snapshotHeapBytes());
+        return Map.of(SNAPSHOT, codec.snapshotHeapBytes(writes == null ? 0 : writes.writtenBytes()));
     }
 
     @Override

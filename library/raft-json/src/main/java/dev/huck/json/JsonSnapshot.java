@@ -8,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.lang.ref.SoftReference;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -18,7 +19,8 @@ final class JsonSnapshot implements Snapshot {
     private final JsonMapper json;
     private final Class<?> stateClass;
     private final LargeCollections large = new LargeCollections();
-    private final List<byte[]> chunks = new ArrayList<>();
+    /** The JVM gives these up before it runs out of memory, which could strike any thread and end the node. */
+    private final SoftReference<List<byte[]>> chunks = new SoftReference<>(new ArrayList<>());
 
     /**
      * Writes a state, without changing it.
@@ -34,7 +36,7 @@ final class JsonSnapshot implements Snapshot {
             ObjectWriter shortening = writer.withAttribute(LargeCollections.class, large);
             ObjectIndex written = ObjectIndex.write(shortening, state, stateClass);
             if (large.isEmpty()) {
-                chunks.add(written.json());
+                chunks().add(written.json());
             } else {
                 writer.writeValue(new ChunkStream(), state);
             }
@@ -53,24 +55,34 @@ final class JsonSnapshot implements Snapshot {
         }
         if (!hints.isEmpty()) {
             append((byte) '\n');
-            chunks.add(JsonStateCodec.ANNOTATED.writeValueAsBytes(hints));
+            chunks().add(JsonStateCodec.ANNOTATED.writeValueAsBytes(hints));
         }
     }
 
+    private List<byte[]> chunks() {
+        List<byte[]> kept = chunks.get();
+        if (kept == null) {
+            throw new OutOfMemoryError(
+                    "the heap has no room for the state's JSON: delete data, start the node with a larger heap, or"
+                            + " make the largest field a Table");
+        }
+        return kept;
+    }
+
     void append(byte last) {
-        chunks.add(new byte[] {last});
+        chunks().add(new byte[] {last});
     }
 
     @Override
     public void writeTo(DataOutput out) throws IOException {
         large.check(json, stateClass);
-        long length = chunks.stream().mapToLong(chunk -> chunk.length).sum();
+        long length = chunks().stream().mapToLong(chunk -> chunk.length).sum();
         if (length > Integer.MAX_VALUE - Long.BYTES) {
             throw new IOException("the state has more than 2 GiB of JSON: make its largest field a Table");
         }
         out.writeInt((int) length);
-        for (byte[] chunk : chunks) {
-            out.write(chunk);
+        for (int i = 0; i < chunks().size(); i++) {
+            out.write(chunks().get(i));
         }
     }
 
@@ -78,7 +90,7 @@ final class JsonSnapshot implements Snapshot {
     byte[] toByteArray() throws IOException {
         large.check(json, stateClass);
         ByteArrayOutputStream all = new ByteArrayOutputStream();
-        chunks.forEach(all::writeBytes);
+        chunks().forEach(all::writeBytes);
         return all.toByteArray();
     }
 
@@ -90,7 +102,7 @@ final class JsonSnapshot implements Snapshot {
 
         @Override
         public void write(byte[] bytes, int offset, int length) {
-            chunks.add(Arrays.copyOfRange(bytes, offset, offset + length));
+            chunks().add(Arrays.copyOfRange(bytes, offset, offset + length));
         }
     }
 }

@@ -51,6 +51,8 @@ final class JsonStateCodec {
 
     private static final TypeReference<Map<String, RestoreHint>> HINTS = new TypeReference<>() {};
 
+    private static final int MEASUREMENTS_PER_HEAP = 32;
+
     private final Object state;
     private final Form annotated;
 
@@ -58,6 +60,7 @@ final class JsonStateCodec {
     private final Form whole;
 
     private boolean isWhole;
+    private long writtenAtMeasurement;
     private volatile JsonSize size = JsonSize.NONE;
 
     /**
@@ -183,6 +186,19 @@ final class JsonStateCodec {
             snapshot.append(WHOLE_MARKER);
         }
         return snapshot;
+    }
+
+    /**
+     * Returns the heap that a snapshot needs. Checksums may be rare, so this measures the state itself after much has been written.
+     *
+     * @param writtenBytes the size of all writes so far
+     */
+    long snapshotHeapBytes(long writtenBytes) {
+        if (writtenBytes - writtenAtMeasurement > Runtime.getRuntime().maxMemory() / MEASUREMENTS_PER_HEAP) {
+            writtenAtMeasurement = writtenBytes;
+            JsonChecksum.capture(this::addTo).discard();
+        }
+        return size.snapshotHeapBytes();
     }
 
     /** Returns the state's size as of its last checksum. Thread-safe. */

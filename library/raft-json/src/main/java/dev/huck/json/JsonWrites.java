@@ -18,6 +18,10 @@ final class JsonWrites {
         undoes = protocol >= ServiceTimers.DATES_PROTOCOL;
     }
 
+    long writtenBytes() {
+        return state.writtenBytes();
+    }
+
     void onRestore() {
         state.forget();
     }

@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class LargeCollections {
     private static final int MIN_SIZE = 256;
-    private static final int TRIED_AT_ONCE = 16;
-    private static final int CHUNK_SIZE = 1024;
+    private static final int TRIED_AT_ONCE = 2;
+    /** The JSON that is read back at once. A collection with more text is large, however few elements it has. */
+    private static final int CHUNK_BYTES = 256 << 10;
 
     /** The content of a collection at the time of the snapshot; only a map has keys. */
     private static final class Content {
@@ -86,10 +87,7 @@ final class LargeCollections {
      */
     Object shorten(Object collection, @Nullable JavaType type, Supplier<String> pointer) {
         Content content = byCollection.get(collection);
-        if (content == null
-                && type != null
-                && ObjectTraits.isFromJdk(collection.getClass())
-                && sizeOf(collection) >= MIN_SIZE) {
+        if (content == null && type != null && ObjectTraits.isFromJdk(collection.getClass()) && isLarge(collection)) {
             content = new Content(pointer.get(), type, collection);
             byCollection.put(collection, content);
             inOrder.add(content);
@@ -97,8 +95,20 @@ final class LargeCollections {
         return content == null ? collection : content.slice(0, TRIED_AT_ONCE);
     }
 
-    private static int sizeOf(Object collection) {
-        return collection instanceof Map<?, ?> map ? map.size() : ((Collection<?>) collection).size();
+    private static boolean isLarge(Object collection) {
+        Collection<?> values = collection instanceof Map<?, ?> map ? map.values() : (Collection<?>) collection;
+        return values.size() >= MIN_SIZE
+                || (values.size() > TRIED_AT_ONCE
+                        && values.stream()
+                                        .mapToLong(LargeCollections::textLength)
+                                        .sum()
+                                > CHUNK_BYTES);
+    }
+
+    private static long textLength(@Nullable Object value) {
+        return value instanceof String || value instanceof Record
+                ? value.toString().length()
+                : 0;
     }
 
     boolean isEmpty() {
@@ -119,8 +129,10 @@ final class LargeCollections {
                                     LinkedHashMap.class, content.type.getKeyType(), content.type.getContentType());
             ObjectWriter writer = json.writerFor(type);
             try {
-                for (int from = 0; from < content.values.length; from += CHUNK_SIZE) {
-                    byte[] written = writer.writeValueAsBytes(content.slice(from, CHUNK_SIZE));
+                for (int from = 0, count = 1; from < content.values.length; ) {
+                    byte[] written = writer.writeValueAsBytes(content.slice(from, count));
+                    from += count;
+                    count = written.length < CHUNK_BYTES ? Math.min(2 * count, MIN_SIZE) : Math.max(1, count / 2);
                     if (!Arrays.equals(written, writer.writeValueAsBytes(json.readValue(written, type)))) {
                         throw refusal(stateClass, content, "its content would change");
                     }

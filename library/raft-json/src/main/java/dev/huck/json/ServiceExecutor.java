@@ -73,6 +73,10 @@ final class ServiceExecutor {
         migrations.declare(new Migrations.Task(RECOVERY, 0, Migrations.Kind.METHOD, this::recover));
     }
 
+    long bytesWrittenToFields() {
+        return fields.writtenBytes();
+    }
+
     ServiceTimers timers() {
         return timers;
     }

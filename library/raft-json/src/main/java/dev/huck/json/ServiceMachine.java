@@ -207,7 +207,7 @@ abstract class ServiceMachine
     @Override
     public final Map<String, Long> memoryByKind() {
         Map<String, Long> bytes = new HashMap<>(executor.memoryByKind());
-        jsonCodec().ifPresent(codec -> bytes.put(SNAPSHOT, codec.size().snapshotHeapBytes()));
+        jsonCodec().ifPresent(codec -> bytes.put(SNAPSHOT, codec.snapshotHeapBytes(executor.bytesWrittenToFields())));
         return bytes;
     }
 

@@ -43,11 +43,17 @@ final class UndoableState {
     private @Nullable ObjectGraph checkpoint;
     private long nanosLeft;
     private long bytesLeft;
+    private long writtenBytes;
     /** The time that repetitions may still take, before a new checkpoint is cheaper. */
     private long repetitionNanosLeft;
 
     UndoableState(Object state) {
         this.state = state;
+    }
+
+    /** Returns the size of all writes so far, which hints at the state's growth. */
+    long writtenBytes() {
+        return writtenBytes;
     }
 
     RecordedAnswers answers() {
@@ -71,6 +77,7 @@ final class UndoableState {
     void write(WriteContext context, Reply reply, Write first, @Nullable Write again, int bytes) {
         ObjectGraph before = checkpoint == null ? takeCheckpoint() : checkpoint;
         long start = System.nanoTime();
+        writtenBytes += bytes;
         Runnable discardEffects = context.savepoint();
         RuntimeException failure;
         answers.beginRecording(context);

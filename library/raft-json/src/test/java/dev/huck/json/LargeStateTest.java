@@ -33,6 +33,9 @@ class LargeStateTest {
         @Write
         void open(int count);
 
+        @Write
+        void note(String text);
+
         @Write(freesMemory = true)
         void clear();
 
@@ -90,6 +93,11 @@ class LargeStateTest {
         }
 
         @Override
+        public void note(String text) {
+            jobs.put((long) jobs.size(), new Job(0, text, Instant.EPOCH));
+        }
+
+        @Override
         public void clear() {
             jobs.clear();
         }
@@ -132,6 +140,22 @@ class LargeStateTest {
     void constructorMayInsistOnAllElementsOfItsList() throws IOException {
         byte[] json = new JsonStateCodec(new Calendar(), 1).capture().toByteArray();
         assertTrue(new String(json, StandardCharsets.UTF_8).endsWith(",364]}}"));
+    }
+
+    @Test
+    void fewLargeValuesAreMeasuredWithoutAChecksumAndReadBackLater() {
+        driver.machine.setPeerProtocol(JsonStateCodec.WHOLE_PROTOCOL);
+        String text = "x".repeat(1 << 20);
+        for (int i = 0; i < 8; i++) {
+            driver.apply("note", text);
+        }
+        long created = CREATED_JOBS.get()[0];
+        driver.machine.snapshot().discard();
+        assertEquals(2, CREATED_JOBS.get()[0] - created);
+
+        JsonStateCodec codec = driver.machine.jsonCodec().orElseThrow();
+        assertEquals(0, codec.snapshotHeapBytes(0));
+        assertTrue(codec.snapshotHeapBytes(Runtime.getRuntime().maxMemory()) > 8L << 20);
     }
 
     @Test
