@@ -164,7 +164,11 @@ class FailedWriteTest {
         public void ring() {}
 
         @Override
-        public void afterRestore() {}
+        public void afterRestore() {
+            byDigit.clear();
+            items.forEach((key, item) ->
+                    byDigit.computeIfAbsent(key % 3, any -> new ArrayList<>()).add(item));
+        }
 
         @Override
         public String describe() {
