@@ -20,8 +20,12 @@ public record FoundingTime(long wall, long former) {
         return former == 0 ? 1 : termAt(stampAfter(0));
     }
 
-    /** Returns a term that no group can have reached before a replicated time, because an election takes more than a microsecond. */
+    /**
+     * Returns a term that no group can have reached before a replicated time, because an election takes more than a microsecond. Its bit
+     * 39 is 0, because otherwise a leader that runs 1.0.0 can't replicate, and a cluster may go back to that release.
+     */
     public static long termAt(long stamp) {
-        return stamp / 1_000;
+        long micros = stamp / 1_000;
+        return (micros >> 39 << 40) + micros % (1L << 39);
     }
 }

@@ -456,7 +456,7 @@ class LogReplicatorTest {
                 behind.commands().stream().filter(c -> c.equals("after")).toList());
     }
 
-    /** After a restore, a term is a time in microseconds, so any of its bits may be set. */
+    /** After a restore, a term follows from the time, and is large. */
     @ParameterizedTest
     @ValueSource(longs = {1L << 31, 1L << 38, 1L << 39, (1L << 52) - 100})
     void entriesAreCommittedInALargeTerm(long term) {
