@@ -1,7 +1,6 @@
 package dev.huck.engine.ratis;
 
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.runtime.entry.LogEntryCodec;
 import java.io.IOException;
 import java.time.Duration;
@@ -15,12 +14,10 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.ratis.client.RaftClientRpc;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -342,21 +339,6 @@ final class RatisDivision {
     /** Returns the index of the last log entry in Huck's numbering, which is one higher than Ratis's. */
     long lastIndex() {
         return queryDivision(division -> division.getRaftLog().getNextIndex()).orElse(0L);
-    }
-
-    /** Passes on the log's entries after an index, whether or not they are committed. */
-    void readLog(long after, Consumer<LogEntry> receiver) throws IOException {
-        RaftLog log = division().map(Division::getRaftLog).orElse(null);
-        if (log == null) {
-            return;
-        }
-        // Ratis counts from 0. It may truncate or purge the log meanwhile.
-        for (long index = after, end = log.getNextIndex(); index < end; index++) {
-            LogEntryProto entry = log.get(index);
-            if (entry != null) {
-                receiver.accept(RatisStateMachineAdapter.toHuckEntry(entry, RatisStateMachineAdapter.envelope(entry)));
-            }
-        }
     }
 
     /** Sends a request to another member's state machine adapter, and returns the answer. */

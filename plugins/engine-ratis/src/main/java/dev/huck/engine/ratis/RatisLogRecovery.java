@@ -1,14 +1,11 @@
 package dev.huck.engine.ratis;
 
 import dev.huck.raft.api.spi.LogEntry;
-import dev.huck.runtime.cluster.Configuration;
-import dev.huck.runtime.entry.LogEntryCodec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -16,7 +13,6 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.server.storage.RaftStorage;
-import org.jspecify.annotations.Nullable;
 
 /** Checks at startup that Ratis's log continues the state. Ratis itself would start with a gap, and never recover. */
 final class RatisLogRecovery {
@@ -70,20 +66,21 @@ final class RatisLogRecovery {
         }
     }
 
-    /** Returns the last of Huck's configurations that the log holds after the state; null if there is none. */
-    static @Nullable Configuration lastConfiguration(RaftStorage storage, RaftProperties properties, long stateIndex)
+    /**
+     * Passes on the entries that the log holds after the state, whether or not they are committed. This reads the files, because
+     * Ratis's open log would keep all those entries in the heap.
+     */
+    static void readAfter(RaftStorage storage, RaftProperties properties, long stateIndex, Consumer<LogEntry> receiver)
             throws IOException {
-        AtomicReference<Configuration> last = new AtomicReference<>();
         for (LogSegmentPath segment : LogSegmentPath.getLogSegmentPaths(storage)) {
             read(segment, storage, properties, stored -> {
                 LogEntry entry =
                         RatisStateMachineAdapter.toHuckEntry(stored, RatisStateMachineAdapter.envelope(stored));
-                if (entry.index() > stateIndex && LogEntryCodec.type(entry.payload()) == LogEntryCodec.CONFIGURATION) {
-                    last.set(LogEntryCodec.configuration(entry.index(), entry.payload()));
+                if (entry.index() > stateIndex) {
+                    receiver.accept(entry);
                 }
             });
         }
-        return last.get();
     }
 
     /** A segment is named {@code log_first-last} or {@code log_inprogress_first}, and Ratis counts from 0. */

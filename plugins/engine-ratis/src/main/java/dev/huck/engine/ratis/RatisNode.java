@@ -12,7 +12,6 @@ import dev.huck.runtime.cluster.ProgramSummary;
 import dev.huck.runtime.disk.IoErrors;
 import dev.huck.runtime.engine.ClusterAdmin;
 import dev.huck.runtime.engine.ReplicatedMachine;
-import dev.huck.runtime.entry.SyncedEntries;
 import dev.huck.runtime.env.EventThread;
 import dev.huck.runtime.env.FoundingTime;
 import dev.huck.runtime.env.NodeEnvironment;
@@ -241,11 +240,6 @@ final class RatisNode extends AbstractNode {
         try {
             attachGroups(engine, supplier);
             ratis.server().start();
-            ratis.readLog(machine.appliedIndex(), entry -> {
-                if (SyncedEntries.changesUsers(entry.payload())) {
-                    machine.previewUsers(entry);
-                }
-            });
         } catch (IOException | RuntimeException e) {
             closeAfterFailedStart();
             throw e;

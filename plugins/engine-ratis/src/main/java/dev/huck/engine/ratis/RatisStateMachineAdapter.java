@@ -8,6 +8,7 @@ import dev.huck.runtime.cluster.Configuration;
 import dev.huck.runtime.engine.ReplicatedMachine;
 import dev.huck.runtime.engine.RequestContext;
 import dev.huck.runtime.entry.LogEntryCodec;
+import dev.huck.runtime.entry.SyncedEntries;
 import dev.huck.runtime.snapshot.file.SnapshotStore;
 import java.io.IOException;
 import java.util.Collections;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -195,7 +197,16 @@ final class RatisStateMachineAdapter extends BaseStateMachine {
                 && newest != null
                 && newest.position().term() > 0;
         RatisLogRecovery.requireMembers(storage, server.getProperties(), hasStoredMembers);
-        events.onStarting(RatisLogRecovery.lastConfiguration(storage, server.getProperties(), newestSnapshotIndex()));
+        AtomicReference<@Nullable Configuration> last = new AtomicReference<>();
+        RatisLogRecovery.readAfter(storage, server.getProperties(), newestSnapshotIndex(), entry -> {
+            if (LogEntryCodec.type(entry.payload()) == LogEntryCodec.CONFIGURATION) {
+                last.set(LogEntryCodec.configuration(entry.index(), entry.payload()));
+            } else if (SyncedEntries.changesUsers(entry.payload())
+                    && entry.index() > requireWired(machine).appliedIndex()) {
+                requireWired(machine).previewUsers(entry);
+            }
+        });
+        events.onStarting(last.get());
         if (newest != null) {
             setLastAppliedTermIndex(RatisSnapshotStorage.toRatis(newest.position()));
         }
