@@ -16,6 +16,7 @@ import java.io.DataInput;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** A program whose code has changed without a version meets writes that no checksum covers. */
 class ChangedCodeTest {
@@ -67,6 +68,7 @@ class ChangedCodeTest {
     }
 
     @Test
+    @Timeout(60)
     void replayAfterACrashIsRefusedUntilThePreviousProgramHasStoppedCleanly() {
         try (TestCluster cluster = TestCluster.of(1, () -> new Till(fee.get())).start()) {
             cluster.send("pay");
