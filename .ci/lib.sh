@@ -125,7 +125,7 @@ find_jdk() {
   return 1
 }
 
-# Chooses JDK 25 and Maven 3.10. No distribution has that Maven, so an older one fetches it.
+# Chooses JDK 25 and Maven 3.10. Debian 12 and conda-forge lack that Maven, so an older Maven fetches it.
 install_maven() {
   local version=3.10.3
   find_jdk 25

@@ -17,7 +17,7 @@ record JsonSize(long snapshotHeapBytes, String costliestField) {
     private static final int HEAP_PER_TRIED_OBJECT = 600;
     private static final long MIN_BYTES = 1 << 20;
 
-    /** Commands wait for some tenths of a second for a snapshot that needs this much. */
+    /** A snapshot that needs this much heap also makes commands wait noticeably. */
     private static final long OUTGROWN_BYTES = 64 << 20;
 
     private static final int OUTGROWN_HEAP_DIVISOR = 10;

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * What all objects of a state contained at one time. {@link #reset} puts that back into the same objects, so it keeps identities,
  * comparators and views, and writes nothing that is unchanged.
  *
- * <p>A {@code transient} field may lead to loggers, and to objects of other threads. So only collections and arrays count behind it, and
- * for a {@link RestoreListener} also the objects of the state's own package.
+ * <p>A {@code transient} field may refer to a logger, or to an object that another thread uses. So through such a field, only collections
+ * and arrays are saved. If the state is a {@link RestoreListener}, objects from the state's own package are saved too.
  */
 @SuppressWarnings("ReferenceEquality") // A reset must put back the same objects, and not equal ones.
 final class ObjectGraph {
@@ -96,7 +96,7 @@ final class ObjectGraph {
         return Modifier.isTransient(field.getModifiers());
     }
 
-    /** A module opens its state to Jackson. What Jackson can't read either is no part of the state. */
+    /** Uses Jackson's access, because a user's module is open only to Jackson. Snapshots skip the same closed fields. */
     private static boolean makeAccessible(Field field) {
         try {
             ClassUtil.checkAndFixAccess(field, true);

@@ -58,7 +58,7 @@ final class RestAnnotationFilter extends SealedTypeIntrospector {
         return StoredNames.fields(type).stream().map(Field::getName).collect(Collectors.toSet());
     }
 
-    /** A getter that is only for replies is no property of the state. */
+    /** A getter that exists only for REST replies has no field, so a snapshot must not include it. */
     @Override
     protected <A extends Annotation> @Nullable A _findAnnotation(Annotated annotated, Class<A> type) {
         A found = super._findAnnotation(annotated, type);
