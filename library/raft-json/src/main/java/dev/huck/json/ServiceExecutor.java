@@ -1,7 +1,6 @@
 package dev.huck.json;
 
 import com.fasterxml.jackson.databind.JavaType;
-import dev.huck.btree.UndoLog;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommitPoint;
@@ -15,7 +14,6 @@ import dev.huck.raft.api.TimeCorrection;
 import dev.huck.raft.api.WriteContext;
 import java.io.DataInput;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,25 +39,22 @@ final class ServiceExecutor {
     /** Null for a service without tables. */
     private final @Nullable TableState tables;
 
-    /** Used only for an implementation that is saved as JSON. */
-    private final UndoableState fields;
-
-    private final boolean isSavedAsJson;
+    private final AtomicWrites writes;
     private volatile int version = Integer.MAX_VALUE;
 
     private IdempotencyKeys keys = new IdempotencyKeys();
     private volatile boolean usesKeys;
 
-    /** Throws {@link IllegalArgumentException} for an unsupported field or migration. */
     private long droppedEvents;
 
+    /** Throws {@link IllegalArgumentException} for an unsupported field or migration. */
     ServiceExecutor(ServiceInterface service, Object implementation, boolean hasTables) {
         this.service = service;
         this.implementation = implementation;
-        isSavedAsJson = !hasTables && !(implementation instanceof DiskState || implementation instanceof Snapshottable);
-        fields = new UndoableState(implementation);
+        UndoableState fields = new UndoableState(implementation);
         timers = new ServiceTimers(service, transaction.undoLog(), this::isTransactional, fields.answers());
         tables = hasTables ? new TableState(implementation, service.oldestVersion(), transaction, timers) : null;
+        writes = new AtomicWrites(this, implementation, fields, transaction.undoLog());
         if (tables != null) {
             TableMigrations.declare(tables, migrations, this);
         }
@@ -74,7 +69,7 @@ final class ServiceExecutor {
     }
 
     long bytesWrittenToFields() {
-        return fields.writtenBytes();
+        return writes.bytesWrittenToFields();
     }
 
     ServiceTimers timers() {
@@ -184,7 +179,7 @@ final class ServiceExecutor {
         }
     }
 
-    private Invocation newWrite(WriteContext context, @Nullable String user) {
+    Invocation newWrite(WriteContext context, @Nullable String user) {
         return new Invocation(this, context, context, user, timers.queue().view());
     }
 
@@ -316,104 +311,15 @@ final class ServiceExecutor {
         int count = timers.queue().size();
         long bytes = timers.queue().commandBytes();
         try {
-            return transact(method, command, call, arguments, reply, addedBytes, topic);
+            return writes.run(method, command, call, arguments, reply, addedBytes, topic);
         } finally {
             timers.afterCall(method.name(), false, count, bytes);
         }
     }
 
-    private boolean transact(
-            ServiceMethod method,
-            Command command,
-            Invocation call,
-            Object[] arguments,
-            Reply reply,
-            @Nullable LongSupplier addedBytes,
-            byte @Nullable [] topic)
-            throws IOException {
-        if (!undoesFields()) {
-            return transact(call, addedBytes, topic, () -> method.run(implementation, call, arguments, reply));
-        }
-        String user = call.user;
-        Invocation recorded = newWrite(fields.answers().context(), user);
-        try {
-            writeFields(
-                    Objects.requireNonNull(call.write),
-                    reply,
-                    (context, to) -> method.run(implementation, recorded, arguments, to),
-                    (context, to) -> method.run(
-                            implementation,
-                            newWrite(context, user),
-                            method.parameters().readPending(command),
-                            to),
-                    command.encodedLength());
-        } finally {
-            call.keyRetention = recorded.keyRetention;
-        }
-        return true;
-    }
-
-    /** In 1.0.0, a failed write keeps what it has changed. */
-    private boolean undoesFields() {
-        return isSavedAsJson && timers.hasProtocolOfHuck2();
-    }
-
-    /** Like {@link UndoableState#write}, but also undoes the timers, events and messages. */
-    private void writeFields(
-            WriteContext context,
-            Reply reply,
-            UndoableState.Write first,
-            UndoableState.@Nullable Write again,
-            int bytes) {
-        UndoLog undoLog = transaction.undoLog();
-        undoLog.begin();
-        try {
-            fields.write(context, reply, first, again, bytes);
-        } catch (RuntimeException e) {
-            if (!(e instanceof CommandException)) {
-                undoLog.rollBack();
-            }
-            throw e;
-        } finally {
-            undoLog.commit();
-        }
-    }
-
-    private boolean transact(
-            Invocation call, @Nullable LongSupplier addedBytes, byte @Nullable [] topic, TableState.Work work)
-            throws IOException {
-        try {
-            if (tables != null) {
-                return tables.write(call, addedBytes, topic, work);
-            }
-            work.run();
-            return true;
-        } catch (CommandException | UncheckedIOException e) {
-            throw e;
-        } catch (RuntimeException e) {
-            if (timers.hasProtocolOfHuck2() && !isTransactional()) {
-                throw new FailedWriteError(e);
-            }
-            throw e;
-        }
-    }
-
     /** Runs a step of a migration as a write. */
     void migrate(WriteContext context, TableState.Work step) throws IOException {
-        Invocation call = newWrite(context, null);
-        TableState.Work work = () -> {
-            CallContext current = CallContext.begin(call);
-            try {
-                step.run();
-            } finally {
-                current.end();
-            }
-        };
-        if (undoesFields()) {
-            writeFields(context, new StoredReply(), (same, reply) -> work.run(), null, 0);
-        } else {
-            transact(call, null, null, work);
-        }
+        writes.migrate(context, step);
     }
 
     long nextTick(long leadNanos) {
@@ -477,7 +383,7 @@ final class ServiceExecutor {
         Invocation call = newWrite(context, null);
         call.maxWait = method.waits() ? Duration.ZERO : null;
         try {
-            transact(method, command, call, arguments, reply, () -> -timers.bytesFreedBy(timer), null);
+            writes.run(method, command, call, arguments, reply, () -> -timers.bytesFreedBy(timer), null);
         } finally {
             timers.afterCall(method.name(), true, count, bytes);
         }
@@ -519,7 +425,7 @@ final class ServiceExecutor {
 
     private <T> T restore(TimerStorage.Split<T> saved) throws IOException {
         onChange();
-        fields.forget();
+        writes.forgetCheckpoint();
         timers.restore(saved.timers());
         keys = saved.keys();
         usesKeys = keys.size() > 0 && !isTransactional();
