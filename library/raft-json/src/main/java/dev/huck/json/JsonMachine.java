@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class JsonMachine implements Machine, SchemaAware, MemoryAccount {
     private static final int INITIAL_BUFFER_BYTES = 1 << 16;
 
+    private final Object state;
     private final JsonStateCodec codec;
     private final CommandTable commands;
     private final TickSchedule ticks;
@@ -42,6 +43,7 @@ final class JsonMachine implements Machine, SchemaAware, MemoryAccount {
             @Nullable JsonWrites writes,
             int newestVersion,
             long fingerprint) {
+        this.state = state;
         this.fingerprint = fingerprint;
         this.writes = writes;
         this.ticks = ticks;
@@ -102,6 +104,11 @@ final class JsonMachine implements Machine, SchemaAware, MemoryAccount {
     @Override
     public boolean addsStateInProtocol(int protocol) {
         return codec.savesMoreIn(protocol);
+    }
+
+    @Override
+    public Optional<Object> stateObject() {
+        return Optional.of(state);
     }
 
     @Override

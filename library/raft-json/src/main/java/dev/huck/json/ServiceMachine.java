@@ -222,6 +222,11 @@ abstract class ServiceMachine
     }
 
     @Override
+    public final Optional<Object> stateObject() {
+        return Optional.of(implementation);
+    }
+
+    @Override
     public final long codeFingerprint() {
         return ProgramCheck.check(service, implementation.getClass());
     }

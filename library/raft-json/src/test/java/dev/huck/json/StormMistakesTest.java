@@ -128,7 +128,7 @@ class StormMistakesTest {
 
         @Override
         public String look(String key) {
-            return LocalDate.now(ZoneOffset.UTC) + " " + lastWriteMillis;
+            return LocalDate.now(ZoneOffset.UTC) + " " + (lastWriteMillis >= 0);
         }
     }
 

@@ -171,6 +171,15 @@ public interface SchemaAware {
         return Optional.empty();
     }
 
+    /**
+     * Returns the user's object whose fields hold the state, so that the test kit can compare it with a restored one.
+     *
+     * @return empty by default
+     */
+    default Optional<Object> stateObject() {
+        return Optional.empty();
+    }
+
     /** The most commands of one tick whose outcomes are recorded. */
     int MAX_TIMERS_PER_TICK = 128;
 

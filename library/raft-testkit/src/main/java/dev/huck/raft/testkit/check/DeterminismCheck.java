@@ -112,6 +112,13 @@ public final class DeterminismCheck {
         }
     }
 
+    /** Reports a field or a read in which a replica differs from a copy that was restored from its snapshot. */
+    public void restoreChanged(String replica, long position, String difference) {
+        report.violated(
+                "a restore changes nothing",
+                "after index " + (Math.abs(position) >> 16) + " on " + replica + ", " + difference);
+    }
+
     /** Like {@link #state}, for the checksum that real replicas compare. */
     public void checksum(String replica, long position, StateChecksum checksum) {
         FirstChecksum first = checksums.putIfAbsent(position, new FirstChecksum(replica, checksum));

@@ -10,6 +10,7 @@ import dev.huck.raft.api.Result;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,15 +21,16 @@ final class LeaderFollowingClient implements Client {
 
     private final Supplier<Optional<Node>> leader;
     private final Function<Node, Client> clients;
+    private final Consumer<Command> observer;
     private @Nullable Node node;
     private @Nullable Client client;
 
-    LeaderFollowingClient(Supplier<Optional<Node>> leader) {
-        this(leader, Node::client);
-    }
-
-    /** @param clients opens a client on the node that leads */
-    LeaderFollowingClient(Supplier<Optional<Node>> leader, Function<Node, Client> clients) {
+    /**
+     * @param clients opens a client on the node that leads
+     * @param observer is told each command
+     */
+    LeaderFollowingClient(Supplier<Optional<Node>> leader, Function<Node, Client> clients, Consumer<Command> observer) {
+        this.observer = observer;
         this.leader = leader;
         this.clients = clients;
     }
@@ -51,6 +53,7 @@ final class LeaderFollowingClient implements Client {
 
     @Override
     public CompletionStage<Answer> ask(ReadOptions options, Command command) {
+        observer.accept(command);
         Client open = connect();
         // A refusal may say that the node's client is closed, but this client can go on with the next leader.
         return open == null

@@ -2,6 +2,7 @@ package dev.huck.raft.testkit.cluster;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.runtime.entry.LogEntryCodec;
+import dev.huck.runtime.node.OfflineReplica;
 import dev.huck.runtime.snapshot.file.SnapshotStore;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -116,6 +117,16 @@ final class RecordedLog {
         Map.Entry<Integer, Start> supported = startsByVersion.ceilingEntry(oldestVersion);
         Map.Entry<Integer, Start> found = supported == null ? startsByVersion.lastEntry() : supported;
         return found == null ? null : found.getValue();
+    }
+
+    /** Prepares an empty replica to apply the entries from a start up to the index {@code end}. */
+    void load(OfflineReplica replica, Start start, long end) throws IOException {
+        if (start.snapshot() != null) {
+            replica.load(start.snapshot());
+        }
+        for (long index = start.index() + 1; index <= end; index++) {
+            replica.readDecisions(read(index));
+        }
     }
 
     synchronized void addStart(Start start) {

@@ -3,6 +3,7 @@ package dev.huck.raft.testkit.cluster;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.testkit.sim.machine.RestoreCheck;
 import dev.huck.runtime.env.ReplicaIdentity;
 import dev.huck.runtime.node.CommitRecorder;
 import dev.huck.runtime.snapshot.file.SnapshotStore;
@@ -14,7 +15,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +30,7 @@ final class RecordedLogs implements Closeable {
     private final Path folder;
     private final RandomAccessFile payloads;
     private final Map<Long, RecordedLog> byGroupId = new TreeMap<>();
+    private final Set<String> kindsWithStateObject = ConcurrentHashMap.newKeySet();
     private int paths;
 
     RecordedLogs(Path folder) throws IOException {
@@ -43,6 +47,11 @@ final class RecordedLogs implements Closeable {
         return byGroupId.values().stream()
                 .filter(log -> log.kind().equals(kind))
                 .toList();
+    }
+
+    /** Whether the nodes have created a state machine of a kind that {@link RestoreCheck} can compare. */
+    boolean hasStateObject(String kind) {
+        return kindsWithStateObject.contains(kind);
     }
 
     private synchronized RecordedLog of(String group, long groupId, String kind) {
@@ -85,7 +94,11 @@ final class RecordedLogs implements Closeable {
 
         @Override
         public Machine get() {
-            return machines.get();
+            Machine machine = machines.get();
+            if (RestoreCheck.appliesTo(machine)) {
+                kindsWithStateObject.add(kind);
+            }
+            return machine;
         }
 
         @Override

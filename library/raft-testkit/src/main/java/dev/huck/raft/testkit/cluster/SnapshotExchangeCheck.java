@@ -4,6 +4,7 @@ import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.testkit.sim.machine.RestoreCheck;
 import dev.huck.runtime.node.OfflineReplica;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -22,11 +23,16 @@ final class SnapshotExchangeCheck {
                     + " writes its own snapshots must keep their format until then";
 
     private final RecordedLogs files;
+    private final RestoreCheck restores;
     private final Supplier<? extends Machine> oldProgram;
     private final Supplier<? extends Machine> newProgram;
 
     SnapshotExchangeCheck(
-            RecordedLogs files, Supplier<? extends Machine> oldProgram, Supplier<? extends Machine> newProgram) {
+            RecordedLogs files,
+            Supplier<? extends Machine> oldProgram,
+            Supplier<? extends Machine> newProgram,
+            RestoreCheck restores) {
+        this.restores = restores;
         this.files = files;
         this.oldProgram = oldProgram;
         this.newProgram = newProgram;
@@ -75,6 +81,9 @@ final class SnapshotExchangeCheck {
                 throw unreadableOldSnapshot(e);
             }
             Optional<String> part = changed.firstDifference(upgraded);
+            if (part.isEmpty()) {
+                part = differenceInFields(changed, upgraded, oldSnapshot);
+            }
             if (part.isEmpty() && !offersWholeState(changed)) {
                 part = differenceInBytes(upgraded, newSnapshot);
             }
@@ -84,6 +93,18 @@ final class SnapshotExchangeCheck {
                                 + " the writes than if it loads the old program's snapshot. A write may fill a new field, or store"
                                 + " something else, only once its context has the next version(). Loading must change no value");
             }
+        }
+    }
+
+    /** Neither a checksum nor a snapshot has the fields whose version is not in use, although a write may have filled them. */
+    private Optional<String> differenceInFields(OfflineReplica changed, OfflineReplica upgraded, Path oldSnapshot)
+            throws IOException {
+        if (!RestoreCheck.appliesTo(changed.machine())) {
+            return Optional.empty();
+        }
+        try (OfflineReplica spare = new OfflineReplica(files.newPath(), newProgram)) {
+            return restores.pathOfChangedField(
+                    changed.machine(), upgraded.machine(), () -> RestartCheck.load(spare, oldSnapshot));
         }
     }
 

@@ -82,6 +82,7 @@ public final class TestCluster
     private Consumer<Options.Builder> change = nothing -> {};
     private final Map<String, Supplier<? extends Machine>> kinds = new LinkedHashMap<>();
     private final List<Consumer<Options.Builder>> leaderTasks = new ArrayList<>();
+    private final RestartCheck restarts = new RestartCheck();
     private final List<Options> options = new ArrayList<>();
     private final List<Node> nodes = new CopyOnWriteArrayList<>();
     /** Null while the cluster is not started. */
@@ -116,6 +117,17 @@ public final class TestCluster
      */
     public TestCluster options(Consumer<Options.Builder> more) {
         change = more;
+        return this;
+    }
+
+    /**
+     * Lets some fields or reads differ at a {@linkplain #restart restart} or an upgrade, such as a read that returns the node's uptime.
+     *
+     * @param names the names of fields, in any of your classes, and of read commands; case is ignored
+     * @return this cluster
+     */
+    public TestCluster notComparing(String... names) {
+        restarts.leaveOut(List.of(names));
         return this;
     }
 
@@ -305,6 +317,7 @@ public final class TestCluster
      * @return the reply; {@code UNKNOWN} if the leader failed while it executed the command
      */
     public Result send(String name, Object... arguments) {
+        record(Groups.DEFAULT, Command.of(name, arguments));
         return sendUntilAccepted(() -> nodes.get(leader()).client(), name, arguments);
     }
 
@@ -344,7 +357,14 @@ public final class TestCluster
      */
     public Client client() {
         return new LeaderFollowingClient(
-                () -> nodes.stream().filter(TestCluster::leads).findFirst());
+                () -> nodes.stream().filter(TestCluster::leads).findFirst(),
+                Node::client,
+                command -> record(Groups.DEFAULT, command));
+    }
+
+    /** Notes a command of the test, so that a restart can repeat it if it is a read. */
+    void record(String group, Command command) {
+        restarts.record(group, command);
     }
 
     /**
@@ -413,10 +433,20 @@ public final class TestCluster
     /**
      * Starts a stopped node again, with its data and its address.
      *
+     * <p>First, a further instance of each typed service or JSON machine in the heap executes the test's writes, and is compared
+     * with a copy that is restored from its snapshot. Both must have the same fields, apart from {@code transient} ones, and give
+     * the same results for the latest reads that the test has sent through this class or a {@link TestGroup}.
+     *
      * @param number the node's number, from 0
+     * @throws AssertionError if a restore changes a field or the result of a read
      */
     public void restart(int number) {
         nodes.get(number).close();
+        programs.get(number).forEach((kind, program) -> restarts.run(logs(), kind, program));
+        reopen(number);
+    }
+
+    private void reopen(int number) {
         Supplier<? extends Machine> program =
                 Objects.requireNonNull(programs.get(number).get(Groups.DEFAULT));
         nodes.set(number, Node.open(options.get(number), logs().recording(Groups.DEFAULT, program)));
@@ -455,7 +485,7 @@ public final class TestCluster
         snapshotIndexes.forEach((log, snapshotIndex) -> check(log, previous, program, snapshotIndex));
         programs.get(number).put(kind, program);
         try {
-            restart(number);
+            reopen(number);
             UpgradeProgress.awaitCaughtUp(nodes.get(number), nodes);
         } catch (HuckException e) {
             programs.get(number).put(kind, previous);
@@ -478,7 +508,8 @@ public final class TestCluster
             long snapshotIndex) {
         String group = log.group().equals(Groups.DEFAULT) ? "" : " for the group '" + log.group() + "'";
         try {
-            new UpgradeCheck(logs(), log, previous, program, size > 1).run(snapshotIndex);
+            new UpgradeCheck(logs(), log, previous, program, restarts.checkOf(log.group()), size > 1)
+                    .run(snapshotIndex);
         } catch (UnsafeChangeException e) {
             throw new HuckException.StartFailed(
                     "ERR the upgrade is not safe" + group + ": " + e.getMessage(), e.getCause());
@@ -587,6 +618,7 @@ public final class TestCluster
         nodes.clear();
         options.clear();
         programs.clear();
+        restarts.clear();
         try {
             logs().close();
         } catch (IOException e) {

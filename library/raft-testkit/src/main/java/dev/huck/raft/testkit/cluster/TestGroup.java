@@ -1,6 +1,7 @@
 package dev.huck.raft.testkit.cluster;
 
 import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.admin.Role;
@@ -69,6 +70,7 @@ public final class TestGroup {
      * @return the reply; {@code UNKNOWN} if the leader failed while it executed the command
      */
     public Result send(String name, Object... arguments) {
+        cluster.record(group, Command.of(name, arguments));
         return TestCluster.sendUntilAccepted(() -> clientOn(nodes.get(leader())), name, arguments);
     }
 
@@ -90,7 +92,7 @@ public final class TestGroup {
      * @return the client
      */
     public Client client() {
-        return new LeaderFollowingClient(this::leadingNode, this::clientOn);
+        return new LeaderFollowingClient(this::leadingNode, this::clientOn, command -> cluster.record(group, command));
     }
 
     private Optional<Node> leadingNode() {

@@ -6,6 +6,7 @@ import dev.huck.raft.api.Result;
 import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.testkit.cluster.RecordedLog.Start;
+import dev.huck.raft.testkit.sim.machine.RestoreCheck;
 import dev.huck.runtime.node.OfflineReplica;
 import dev.huck.runtime.node.OfflineReplica.WriteResult;
 import java.io.IOException;
@@ -32,6 +33,7 @@ final class UpgradeCheck {
     private final RecordedLog log;
     private final Supplier<? extends Machine> oldProgram;
     private final Supplier<? extends Machine> newProgram;
+    private final RestoreCheck restores;
     private final boolean hasOtherMembers;
     private final long end;
 
@@ -43,7 +45,9 @@ final class UpgradeCheck {
             RecordedLog log,
             Supplier<? extends Machine> oldProgram,
             Supplier<? extends Machine> newProgram,
+            RestoreCheck restores,
             boolean hasOtherMembers) {
+        this.restores = restores;
         this.files = files;
         this.log = log;
         this.oldProgram = oldProgram;
@@ -66,7 +70,7 @@ final class UpgradeCheck {
             if (start == null) {
                 return; // The group has no entries yet.
             }
-            load(old, start);
+            log.load(old, start, end);
             try {
                 compare(old, changed, start, snapshotIndex);
             } finally {
@@ -74,15 +78,6 @@ final class UpgradeCheck {
                 checkSchema(old, changed);
             }
             log.markUpgraded();
-        }
-    }
-
-    private void load(OfflineReplica replica, Start start) throws IOException {
-        if (start.snapshot() != null) {
-            replica.load(start.snapshot());
-        }
-        for (long index = start.index() + 1; index <= end; index++) {
-            replica.readDecisions(log.read(index));
         }
     }
 
@@ -111,7 +106,7 @@ final class UpgradeCheck {
             start = new Start(old.index(), old.version(), snapshot);
         }
         try {
-            load(changed, start);
+            log.load(changed, start, end);
         } catch (IOException | RuntimeException e) {
             throw SnapshotExchangeCheck.unreadableOldSnapshot(e);
         }
@@ -120,7 +115,7 @@ final class UpgradeCheck {
     }
 
     private void replay(OfflineReplica old, OfflineReplica changed) throws IOException, UnsafeChangeException {
-        SnapshotExchangeCheck snapshots = new SnapshotExchangeCheck(files, oldProgram, newProgram);
+        SnapshotExchangeCheck snapshots = new SnapshotExchangeCheck(files, oldProgram, newProgram, restores);
         compareStates(old, changed, "before the first write");
         long writes = 0;
         long compared = 0;

@@ -6,6 +6,7 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.testkit.check.DeterminismCheck;
 import dev.huck.raft.testkit.sim.cluster.SimReplica;
 import dev.huck.raft.testkit.sim.machine.DeterminismCheckingMachine;
+import dev.huck.raft.testkit.sim.machine.RestoreCheck;
 import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimNodeHandle;
@@ -60,6 +61,7 @@ final class ShardedSimApplication extends UserStateMachineSimApplication {
                 replica.toString(),
                 storm.machinesOf(replica.host()),
                 agreement,
+                new RestoreCheck(storm.notCompared()),
                 index -> replica.recordThread(),
                 storm.comparesStates() ? storm.stateEvery() : 0);
         machines.removeIf(earlier -> !earlier.replica.isAlive());

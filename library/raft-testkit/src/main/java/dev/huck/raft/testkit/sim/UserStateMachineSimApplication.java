@@ -14,6 +14,7 @@ import dev.huck.raft.testkit.sim.machine.AppendOnlyListMachine;
 import dev.huck.raft.testkit.sim.machine.BlockingQueueMachine;
 import dev.huck.raft.testkit.sim.machine.CrashableStore;
 import dev.huck.raft.testkit.sim.machine.DeterminismCheckingMachine;
+import dev.huck.raft.testkit.sim.machine.RestoreCheck;
 import dev.huck.raft.testkit.sim.machine.StateMachineFaultInjector;
 import dev.huck.raft.testkit.sim.machine.UserStores;
 import dev.huck.raft.testkit.sim.profile.SimulationRunProfile;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 class UserStateMachineSimApplication implements SimApplication {
     private final UserStateMachineSimSetup storm;
     private final DeterminismCheck agreement;
+    private final RestoreCheck restores;
     private final List<UserCommandSimClient> clients = new ArrayList<>();
     private final List<UserProgramSimClient> programs = new ArrayList<>();
     private final List<SimHost> hosts;
@@ -57,6 +59,7 @@ class UserStateMachineSimApplication implements SimApplication {
             Runnable judge) {
         this.storm = storm;
         this.agreement = new DeterminismCheck(world::violated);
+        this.restores = new RestoreCheck(storm.notCompared());
         this.hosts = hosts;
         this.judge = judge;
         this.stores = new UserStores(world, storm.comparesStates());
@@ -116,7 +119,7 @@ class UserStateMachineSimApplication implements SimApplication {
         String who = "n" + (process.host().number() + 1);
         Supplier<? extends Machine> machines = storm.machinesOf(process.host());
         return new DeterminismCheckingMachine(
-                who, machines, agreement, trouble, storm.comparesStates() ? storm.stateEvery() : 0);
+                who, machines, agreement, restores, trouble, storm.comparesStates() ? storm.stateEvery() : 0);
     }
 
     @Override

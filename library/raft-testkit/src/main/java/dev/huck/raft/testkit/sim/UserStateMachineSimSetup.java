@@ -8,6 +8,7 @@ import dev.huck.raft.testkit.sim.profile.SimulationRunSpec;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.storm.program.StormProgram;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -22,13 +23,15 @@ import org.jspecify.annotations.Nullable;
  * @param programs creates stateful client programs, also using only the given random numbers
  * @param stateEvery number of commands between comparisons of states; 0 to compare only at the end
  * @param comparesStates whether states are compared at all
+ * @param notCompared the names of the fields and reads that a restore may change
  */
 public record UserStateMachineSimSetup(
         List<? extends Supplier<? extends Machine>> machines,
         @Nullable Function<? super RandomGenerator, Command> commands,
         Function<? super RandomGenerator, ? extends List<? extends StormProgram>> programs,
         int stateEvery,
-        boolean comparesStates) {
+        boolean comparesStates,
+        Set<String> notCompared) {
 
     /** Creates a setup without client programs. */
     UserStateMachineSimSetup(
@@ -36,7 +39,7 @@ public record UserStateMachineSimSetup(
             Function<? super RandomGenerator, Command> commands,
             int stateEvery,
             boolean comparesStates) {
-        this(List.of(machines), commands, random -> List.of(), stateEvery, comparesStates);
+        this(List.of(machines), commands, random -> List.of(), stateEvery, comparesStates, Set.of());
     }
 
     Supplier<? extends Machine> machinesOf(SimHost host) {

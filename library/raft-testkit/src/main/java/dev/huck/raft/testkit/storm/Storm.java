@@ -11,6 +11,7 @@ import dev.huck.raft.testkit.storm.program.StormProgram;
 import dev.huck.runtime.logging.EngineLogger;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * Runs your state machine on simulated clusters of one to seven nodes while processes crash, disks lose writes and
  * networks fail. Finds results that differ between nodes, state that is missing from snapshots or written in different
  * bytes, commands that no node can apply, and exceptions other than {@link dev.huck.raft.api.CommandException}.
+ *
+ * <p><b>Restores.</b> Whenever states are compared, a typed service or JSON machine in the heap is also restored from its snapshot.
+ * The copy must have the same fields, apart from {@code transient} ones, and give the same results for the latest reads.
  *
  * <p><b>Differences between JVMs.</b> After the seeds have passed, one in ten runs again without faults. Each node then
  * has its own copy of your classes, with another clock, other identity hashes of your enums, and another order of
@@ -70,6 +74,7 @@ public final class Storm {
     private final Set<SimFaultKind> faults;
     private final boolean isSharded;
     private final boolean reloadsClasses;
+    private final Set<String> notCompared;
 
     private Storm(
             Supplier<? extends Machine> machines,
@@ -81,7 +86,8 @@ public final class Storm {
             boolean comparesStates,
             Set<SimFaultKind> faults,
             boolean isSharded,
-            boolean reloadsClasses) {
+            boolean reloadsClasses,
+            Set<String> notCompared) {
         this.machines = machines;
         this.commands = commands;
         this.programs = programs;
@@ -92,6 +98,7 @@ public final class Storm {
         this.faults = faults;
         this.isSharded = isSharded;
         this.reloadsClasses = reloadsClasses;
+        this.notCompared = notCompared;
     }
 
     /**
@@ -104,7 +111,7 @@ public final class Storm {
         // These kinds test only the engine, and combine faults that a user may have excluded one by one.
         Set<SimFaultKind> faults = EnumSet.complementOf(
                 EnumSet.of(SimFaultKind.REPAIR_FAULT, SimFaultKind.REPLACEMENT, SimFaultKind.CHUNK_FAULT));
-        return new Storm(machines, null, null, 1, 100, 16, true, faults, false, true);
+        return new Storm(machines, null, null, 1, 100, 16, true, faults, false, true, Set.of());
     }
 
     /**
@@ -115,7 +122,17 @@ public final class Storm {
      */
     public Storm commands(Function<? super RandomGenerator, Command> next) {
         return new Storm(
-                machines, next, programs, first, count, stateEvery, comparesStates, faults, isSharded, reloadsClasses);
+                machines,
+                next,
+                programs,
+                first,
+                count,
+                stateEvery,
+                comparesStates,
+                faults,
+                isSharded,
+                reloadsClasses,
+                notCompared);
     }
 
     /**
@@ -126,7 +143,17 @@ public final class Storm {
      */
     public Storm programs(Function<? super RandomGenerator, ? extends List<? extends StormProgram>> make) {
         return new Storm(
-                machines, commands, make, first, count, stateEvery, comparesStates, faults, isSharded, reloadsClasses);
+                machines,
+                commands,
+                make,
+                first,
+                count,
+                stateEvery,
+                comparesStates,
+                faults,
+                isSharded,
+                reloadsClasses,
+                notCompared);
     }
 
     /**
@@ -166,7 +193,8 @@ public final class Storm {
                 comparesStates,
                 faults,
                 isSharded,
-                reloadsClasses);
+                reloadsClasses,
+                notCompared);
     }
 
     /**
@@ -186,7 +214,8 @@ public final class Storm {
                 comparesStates,
                 faults,
                 isSharded,
-                reloadsClasses);
+                reloadsClasses,
+                notCompared);
     }
 
     /**
@@ -207,7 +236,8 @@ public final class Storm {
                 comparesStates,
                 faults,
                 isSharded,
-                reloadsClasses);
+                reloadsClasses,
+                notCompared);
     }
 
     /**
@@ -218,7 +248,41 @@ public final class Storm {
      */
     public Storm comparingResultsOnly() {
         return new Storm(
-                machines, commands, programs, first, count, stateEvery, false, faults, isSharded, reloadsClasses);
+                machines,
+                commands,
+                programs,
+                first,
+                count,
+                stateEvery,
+                false,
+                faults,
+                isSharded,
+                reloadsClasses,
+                notCompared);
+    }
+
+    /**
+     * Lets some fields or reads differ between a state and a copy that was restored from its snapshot, such as a read that returns
+     * the node's uptime.
+     *
+     * @param names the names of fields, in any of your classes, and of read commands; case is ignored
+     * @return the storm
+     */
+    public Storm notComparing(String... names) {
+        Set<String> all = new HashSet<>(notCompared);
+        all.addAll(List.of(names));
+        return new Storm(
+                machines,
+                commands,
+                programs,
+                first,
+                count,
+                stateEvery,
+                comparesStates,
+                faults,
+                isSharded,
+                reloadsClasses,
+                all);
     }
 
     /**
@@ -236,7 +300,17 @@ public final class Storm {
                     "a sharded storm needs a state machine that implements sharding() and keeps its state in the heap");
         }
         return new Storm(
-                machines, commands, programs, first, count, stateEvery, comparesStates, faults, true, reloadsClasses);
+                machines,
+                commands,
+                programs,
+                first,
+                count,
+                stateEvery,
+                comparesStates,
+                faults,
+                true,
+                reloadsClasses,
+                notCompared);
     }
 
     /**
@@ -247,7 +321,17 @@ public final class Storm {
      */
     public Storm withoutReloadingClasses() {
         return new Storm(
-                machines, commands, programs, first, count, stateEvery, comparesStates, faults, isSharded, false);
+                machines,
+                commands,
+                programs,
+                first,
+                count,
+                stateEvery,
+                comparesStates,
+                faults,
+                isSharded,
+                false,
+                notCompared);
     }
 
     /**
@@ -271,7 +355,8 @@ public final class Storm {
                 comparesStates,
                 left,
                 isSharded,
-                reloadsClasses);
+                reloadsClasses,
+                notCompared);
     }
 
     /**
@@ -295,7 +380,8 @@ public final class Storm {
                 comparesStates,
                 left,
                 isSharded,
-                reloadsClasses);
+                reloadsClasses,
+                notCompared);
     }
 
     /**
@@ -358,7 +444,8 @@ public final class Storm {
             return started;
         };
         try {
-            return new UserStateMachineSimSetup(ofNodes, commands, start, stateEvery, comparesStates).run(spec, trace);
+            return new UserStateMachineSimSetup(ofNodes, commands, start, stateEvery, comparesStates, notCompared)
+                    .run(spec, trace);
         } finally {
             for (StormProgram program : started) {
                 if (program instanceof ServiceCallProgram<?> calls) {

@@ -45,6 +45,7 @@ public final class DeterminismCheckingMachine extends ForwardingMachine implemen
     private final String nodeName;
     private final Supplier<? extends Machine> fresh;
     private final DeterminismCheck agreement;
+    private final RestoreCheck restores;
     private final StateMachineFaultInjector trouble;
     private final int stateEvery;
     private long position;
@@ -52,6 +53,9 @@ public final class DeterminismCheckingMachine extends ForwardingMachine implemen
     private long current;
     /** The version in use, which a restored copy needs too; 0 until the node has told it. */
     private int version;
+
+    /** The replicated time of the command that ran last. */
+    private long lastNanos;
 
     private String recordedSchema = "";
 
@@ -64,12 +68,14 @@ public final class DeterminismCheckingMachine extends ForwardingMachine implemen
             String nodeName,
             Supplier<? extends Machine> fresh,
             DeterminismCheck agreement,
+            RestoreCheck restores,
             StateMachineFaultInjector trouble,
             int stateEvery) {
         super(fresh.get());
         this.nodeName = nodeName;
         this.fresh = fresh;
         this.agreement = agreement;
+        this.restores = restores;
         this.trouble = trouble;
         // A state on disk has snapshots only at its commits, where UserStore compares them.
         this.stateEvery = capability(DiskState.class).isPresent() ? 0 : stateEvery;
@@ -157,6 +163,7 @@ public final class DeterminismCheckingMachine extends ForwardingMachine implemen
 
     private void applied(WriteContext context, String command, String result) {
         current = StateMachineSafetyCheck.position(context.index(), context.ordinal());
+        lastNanos = context.nanos();
         // Unblocked commands have the last ordinals of an entry, wherever in the entry they run.
         position = Math.max(position, current);
         agreement.applied(nodeName, current, command, result);
@@ -173,7 +180,7 @@ public final class DeterminismCheckingMachine extends ForwardingMachine implemen
         trouble.duringCommand(context.index());
     }
 
-    private static String text(Command command) {
+    static String text(Command command) {
         StringBuilder text = new StringBuilder(command.name());
         for (int i = 0; i < command.count(); i++) {
             text.append(' ').append(command.string(i));
@@ -199,6 +206,17 @@ public final class DeterminismCheckingMachine extends ForwardingMachine implemen
         if (state == null) {
             return;
         }
+        Machine copy = restoredFrom(state);
+        byte @Nullable [] again = state(copy);
+        if (again != null) {
+            agreement.restored(nodeName, at, state, again);
+        }
+        agreement.restored(nodeName, at, checksum, checksum(copy));
+        restores.firstDifference(delegate(), copy, () -> restoredFrom(state), Math.abs(at) >> 16, lastNanos)
+                .ifPresent(difference -> agreement.restoreChanged(nodeName, at, difference));
+    }
+
+    private Machine restoredFrom(byte[] state) {
         Machine copy = fresh.get();
         try {
             copy.restore(new DataInputStream(new ByteArrayInputStream(state)));
@@ -206,11 +224,7 @@ public final class DeterminismCheckingMachine extends ForwardingMachine implemen
             throw new IllegalStateException("the state machine can't restore its own snapshot", e);
         }
         tellVersion(copy);
-        byte @Nullable [] again = state(copy);
-        if (again != null) {
-            agreement.restored(nodeName, at, state, again);
-        }
-        agreement.restored(nodeName, at, checksum, checksum(copy));
+        return copy;
     }
 
     /** Returns the checksum of the current state, which has no parts if the state machine offers none. */
@@ -368,6 +382,7 @@ public final class DeterminismCheckingMachine extends ForwardingMachine implemen
 
         @Override
         public <R> void read(Query<R> query, Responder<R> respond) {
+            restores.record(command);
             applier.<R>read(
                     context -> {
                         try {
@@ -387,6 +402,7 @@ public final class DeterminismCheckingMachine extends ForwardingMachine implemen
 
         @Override
         public void read(ReadHandler handler, Command argument) {
+            restores.record(command);
             applier.read(
                     (context, which, reply) -> {
                         try {
