@@ -104,7 +104,7 @@
     <chronicle-queue.version>2026.4</chronicle-queue.version>
     <gdx-jnigen-loader.version>2.5.2</gdx-jnigen-loader.version>
     <gson.version>2.15.0</gson.version>
-    <guava-testlib.version>33.8.0-jre</guava-testlib.version>
+    <guava.version>33.8.0-jre</guava.version>
     <hash4j.version>0.32.0</hash4j.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.23.1</jackson.version>

@@ -95,7 +95,7 @@
         <dependency>
           <groupId>com.google.guava</groupId>
           <artifactId>guava-testlib</artifactId>
-          <version>${guava-testlib.version}</version>
+          <version>${guava.version}</version>
           <scope>test</scope>
         </dependency>
         <dependency>
