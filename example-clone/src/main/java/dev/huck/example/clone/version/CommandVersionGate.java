@@ -148,7 +148,7 @@ public final class CommandVersionGate {
                 || (context.version() < HUCK_2_VERSION
                         && command.name().equals("raft")
                         && command.count() > 0
-                        && command.is(0, "release"))
+                        && (command.is(0, "release") || command.is(0, "choose")))
                 || SyntaxVersions.lacksName(Math.max(context.version(), REDIS_7_4_VERSION), command)
                 || (isBeforeRedis74(context) && Redis74Syntax.isUnknownToAcl(command));
     }

@@ -5,6 +5,7 @@ import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.runtime.blocking.BlockedClients;
 import dev.huck.runtime.blocking.BlockedCommandWaker;
 import dev.huck.runtime.comparison.FailedStepResolver;
+import dev.huck.runtime.comparison.StateChooser;
 import dev.huck.runtime.comparison.StateComparer;
 import dev.huck.runtime.comparison.StateMachineRebuilder;
 import dev.huck.runtime.entry.EntryCommandReader;
@@ -22,6 +23,7 @@ import dev.huck.runtime.queue.CommandLatencyRecorder;
 import dev.huck.runtime.queue.QueuedClientCommand;
 import dev.huck.runtime.queue.QueuedWrite;
 import dev.huck.runtime.request.ClientRequest;
+import dev.huck.runtime.request.ForwardedConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +40,7 @@ final class EntryApplier implements EntryExecutor.Listener {
     private final StateMachineRebuilder rebuilder;
     private final FailedStepResolver failedSteps;
     private final StateComparer comparer;
+    private final StateChooser chooser;
     private final WritesAwaitingReplay awaitingReplay;
     private final NodeMetrics metrics;
     private final ReplicatedStateListener listener;
@@ -51,6 +54,9 @@ final class EntryApplier implements EntryExecutor.Listener {
     /** The current entry's command to compare the states; null if it has none. */
     private @Nullable Command compareCommand;
 
+    /** Whether a client of this node has got a result of the current entry from this replica. */
+    private boolean isAnswered;
+
     EntryApplier(
             ReplicatedState state,
             AppliedWriteContext context,
@@ -61,6 +67,7 @@ final class EntryApplier implements EntryExecutor.Listener {
             StateMachineRebuilder rebuilder,
             FailedStepResolver failedSteps,
             StateComparer comparer,
+            StateChooser chooser,
             WriteExecutor writeExecutor,
             WritesAwaitingReplay awaitingReplay,
             NodeMetrics metrics,
@@ -74,6 +81,7 @@ final class EntryApplier implements EntryExecutor.Listener {
         this.rebuilder = rebuilder;
         this.failedSteps = failedSteps;
         this.comparer = comparer;
+        this.chooser = chooser;
         this.awaitingReplay = awaitingReplay;
         this.metrics = metrics;
         this.listener = listener;
@@ -107,6 +115,7 @@ final class EntryApplier implements EntryExecutor.Listener {
         if (!isResumed) {
             completedCommands = 0;
             compareCommand = null;
+            isAnswered = false;
         }
         times.pause();
         try {
@@ -160,9 +169,17 @@ final class EntryApplier implements EntryExecutor.Listener {
         QueuedClientCommand operation =
                 operations == null || ordinal >= operations.length ? null : (QueuedClientCommand) operations[ordinal];
         operation = operation == null ? dispatcher.findForwarded(call) : operation;
+        if (operation instanceof QueuedWrite && !call.isEngineCommand() && state.refusal() != null) {
+            dispatcher.fail(
+                    operation,
+                    "UNKNOWN the command is committed at index " + context.index() + ", but this node's state differs"
+                            + " from that on other nodes; check on another node whether it was applied before retrying");
+        }
         if (!(operation instanceof QueuedWrite write) || !writes.answer(write, call, context)) {
             writes.run(call, context);
             times.pause();
+        } else if (!call.isEngineCommand() && !(write.replies().connection() instanceof ForwardedConnection)) {
+            isAnswered = true;
         }
         if (operation != null) {
             operation.markApplied();
@@ -196,6 +213,7 @@ final class EntryApplier implements EntryExecutor.Listener {
             metrics.add("commands_applied", completedCommands);
             comparer.onCommandsApplied(compareCommand);
         }
+        chooser.onApplied(entry.index(), isAnswered);
         listener.changed();
         rebuilder.applied(entry.index());
         failedSteps.mayHaveApplied(entry.index());

@@ -168,7 +168,10 @@ final class ReadExecutor {
      */
     void answerBefore(QueuedClientCommand write, long writeNanos, QueuedRead read, ReplySink sink, boolean atHead) {
         ReplyQueue replies = read.replies();
-        if (read.minIndex() > state.readContext().index()) {
+        String refusal = state.refusal();
+        if (refusal != null) {
+            replies.guard().refuse(sink, refusal);
+        } else if (read.minIndex() > state.readContext().index()) {
             replies.guard().refuse(sink, notAppliedError(read.minIndex()));
         } else if (!atHead && replies.maxBufferedReplyBytes() == 0) {
             replies.guard().refuse(sink, REPLY_BUFFER_FULL);

@@ -9,11 +9,14 @@ import dev.huck.runtime.blocking.DeliveryAckSender;
 import dev.huck.runtime.blocking.ReplyClaims;
 import dev.huck.runtime.blocking.UndeliveredPopRestorer;
 import dev.huck.runtime.comparison.ChecksumComputer;
+import dev.huck.runtime.comparison.ChosenStateTransfer;
 import dev.huck.runtime.comparison.ComparisonLog;
 import dev.huck.runtime.comparison.DivergenceDetector;
 import dev.huck.runtime.comparison.DivergenceStatus;
 import dev.huck.runtime.comparison.FailedStepResolver;
+import dev.huck.runtime.comparison.StateChooser;
 import dev.huck.runtime.comparison.StateComparer;
+import dev.huck.runtime.comparison.StateCopier;
 import dev.huck.runtime.comparison.StateMachineRebuilder;
 import dev.huck.runtime.engine.Replicator;
 import dev.huck.runtime.env.BatchExecutor;
@@ -83,6 +86,8 @@ final class StateMachineComponents {
     final EntryApplier entries;
     final DivergenceDetector divergenceDetector;
     final StateComparer comparer;
+    final ChosenStateTransfer chosenState;
+    final StateChooser chooser;
     final OutOfMemoryWriteGuard heap;
 
     StateMachineComponents(
@@ -159,25 +164,42 @@ final class StateMachineComponents {
                 self,
                 replica == null ? Groups.DEFAULT : replica.group(),
                 env::nanoTime,
-                () -> proposer.state().leader());
+                () -> proposer.state().leader(),
+                state::choice);
+        state.setSelf(self);
         state.refuseClientsWith(divergence::refusal);
         shared.host().problems().add(NodeProblem.Kind.DIVERGED, divergence::describe);
         rebuilder = new StateMachineRebuilder(
-                inbox, state, executor, replicator, listener, divergence, persistence::lastIndexOfEarlierProgram);
+                inbox,
+                state,
+                executor,
+                replicator,
+                listener,
+                divergence,
+                new StateCopier(state, shared.snapshots(), divergence),
+                persistence::lastIndexOfEarlierProgram);
         ChecksumComputer checksums = new ChecksumComputer(
                 state,
                 snapshotThread,
                 persistence.snapshots()::isWriting,
                 env::nanoTime,
                 shared.host().checksumCost());
+        ComparisonLog log = new ComparisonLog(proposer, readBarrier, clients);
         comparer = new StateComparer(
+                shared.host(), shared.engine().digestChannel(), inbox, state, checksums, rebuilder, log);
+        divergenceDetector = new DivergenceDetector(
+                shared.engine().digestChannel(), inbox, state, env::wallNanos, rebuilder::onDivergence);
+        chosenState = new ChosenStateTransfer(
                 shared.host(),
                 shared.engine().digestChannel(),
                 inbox,
                 state,
-                checksums,
+                shared.snapshots(),
+                replicator,
                 rebuilder,
-                new ComparisonLog(proposer, readBarrier, clients));
+                persistence::takeSnapshotIfIdle);
+        chooser = new StateChooser(
+                inbox, state, log, shared.engine().cluster(), divergenceDetector, comparer, rebuilder, chosenState);
         failedSteps = new FailedStepResolver(
                 shared.engine().traits(), state, executor.policies(), rebuilder, replicator, clients, inbox);
         awaitingReplay = new WritesAwaitingReplay(dispatcher, inbox, timeout);
@@ -192,6 +214,7 @@ final class StateMachineComponents {
                 rebuilder,
                 failedSteps,
                 comparer,
+                chooser,
                 executor,
                 awaitingReplay,
                 metrics,
@@ -204,8 +227,6 @@ final class StateMachineComponents {
                 rebuilder,
                 entries.stuckCommandDetector());
         shortReads = new ShortReadRunner(env, thread, tasks, pending, replyScheduler, applyBatcher, health.batchTimer);
-        divergenceDetector = new DivergenceDetector(
-                shared.engine().digestChannel(), inbox, state, env::wallNanos, rebuilder::onDivergence);
         divergenceDetector.onMatch(member -> {
             metrics.add("digests_matched", 1);
             divergence.onEqualResults(member);

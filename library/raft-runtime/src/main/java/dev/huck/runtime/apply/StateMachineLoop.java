@@ -164,6 +164,7 @@ final class StateMachineLoop {
             parts.persistence.onStateReplaced();
             parts.divergenceDetector.onStateReplaced();
             parts.comparer.onStateReplaced();
+            parts.chooser.onStateReplaced();
             parts.failedSteps.onStateReplaced();
             parts.replyScheduler.onStateReplaced();
             parts.keyTracker.onStateReplaced();

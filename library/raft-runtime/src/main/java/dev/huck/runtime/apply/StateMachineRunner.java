@@ -130,13 +130,15 @@ public final class StateMachineRunner implements RequestOutcomes {
             parts.subscriberReporter.start(logged > 0);
             parts.failedSteps.start(logged);
             parts.comparer.start(logged);
+            parts.chooser.start();
             parts.startup.beginReplay(logged);
         });
         parts.divergenceDetector.start();
     }
 
     public void onDigestMessage(DigestMessage message, String sender) {
-        inbox.execute(() -> message.handle(new DigestMessages(parts.divergenceDetector, parts.comparer, sender)));
+        inbox.execute(() -> message.handle(
+                new DigestMessages(parts.divergenceDetector, parts.comparer, parts.chosenState, sender)));
     }
 
     public long appliedIndex() {
@@ -447,6 +449,7 @@ public final class StateMachineRunner implements RequestOutcomes {
         parts.heap.stop();
         inbox.execute(parts.divergenceDetector::stop);
         inbox.execute(parts.comparer::stop);
+        inbox.execute(parts.chooser::stop);
         inbox.execute(parts.awaitingReplay::stop);
         inbox.execute(parts.replyScheduler::stop);
         inbox.execute(clients::stopPreparations);

@@ -224,6 +224,15 @@ public final class StatePersistence {
         save(snapshots::capture);
     }
 
+    /** Takes a snapshot with data, unless one is being written or waits for the replay, and returns whether it has tried. */
+    boolean takeSnapshotIfIdle() {
+        boolean isIdle = !isClosing && !snapshots.isWriting() && deferredSavers.isEmpty();
+        if (isIdle) {
+            takeSnapshot();
+        }
+        return isIdle;
+    }
+
     void persist() {
         save(snapshots::persist);
     }
@@ -259,7 +268,7 @@ public final class StatePersistence {
     }
 
     private boolean maySave() {
-        return isStateValid() && state.unverifiedUntil() == 0;
+        return isStateValid() && state.unverifiedUntil() == 0 && !state.choice().isSuperseded();
     }
 
     private boolean isStateValid() {
@@ -273,7 +282,8 @@ public final class StatePersistence {
         } else if (state.outOfServiceError() == null && state.unverifiedUntil() > 0) {
             deferredSavers.add(saver);
         } else {
-            replicator.snapshotAbandoned("the machine is being rebuilt");
+            replicator.snapshotAbandoned(
+                    state.choice().isSuperseded() ? "another node's state was chosen" : "the machine is being rebuilt");
         }
     }
 

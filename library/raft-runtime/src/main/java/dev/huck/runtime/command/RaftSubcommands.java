@@ -55,6 +55,7 @@ final class RaftSubcommands {
         VersionCommands.declare(table);
         ReleaseCommand.declare(table);
         CompareCommand.declare(table);
+        ChooseCommand.declare(table);
     }
 
     private static CommandSpec spec(String subcommand, Arity arity) {

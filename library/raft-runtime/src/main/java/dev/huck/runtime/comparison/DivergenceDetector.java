@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -43,7 +44,11 @@ public final class DivergenceDetector {
     /** For each peer with a different state, the divergence that was last reported. */
     private final Map<Long, StateDivergence> reportedByPeer = new TreeMap<>();
 
+    /** For each peer, the last index at which its digest was equal to this node's. */
+    private final Map<Long, Long> matchIndexes = new TreeMap<>();
+
     private @Nullable DivergenceSearch inquiry;
+    private BiConsumer<StateDivergence, Boolean> onSearched = (finding, isComplete) -> {};
     private LongConsumer onMatch = peer -> {};
     private long lastRequestId;
     private boolean isStopped;
@@ -148,6 +153,19 @@ public final class DivergenceDetector {
         onMatch = listener;
     }
 
+    /** Sets the listener that gets the finding of every search, and whether all members have taken part. */
+    void onSearched(BiConsumer<StateDivergence, Boolean> listener) {
+        onSearched = listener;
+    }
+
+    /** Returns this member, and those whose digests were equal to its own at an index or later. */
+    Set<Long> membersMatchingFrom(long index) {
+        Set<Long> members = new TreeSet<>(matchIndexes.keySet());
+        members.removeIf(member -> matchIndexes.getOrDefault(member, 0L) < index);
+        members.add(self);
+        return members;
+    }
+
     private void scheduleReport(long delayNanos) {
         inbox.schedule(delayNanos, this::broadcastDigest);
     }
@@ -161,6 +179,7 @@ public final class DivergenceDetector {
         inquiry = null;
         deferredReports.clear();
         reportedByPeer.clear();
+        matchIndexes.clear();
     }
 
     /** Compares the deferred digest reports whose entries this node has applied meanwhile. */
@@ -175,7 +194,7 @@ public final class DivergenceDetector {
             return;
         }
         Configuration configuration = state.configuration();
-        if (state.outOfServiceError() == null && digest.index() > 0 && configuration.member(self) != null) {
+        if (state.isComparable() && digest.index() > 0 && configuration.member(self) != null) {
             DigestReport report = new DigestReport(self, digest.index(), digest.value(), clock.getAsLong());
             forEachPeer(configuration, member -> channel.send(member.address(), member.storeId(), report));
         }
@@ -194,7 +213,7 @@ public final class DivergenceDetector {
 
     /** Handles a member's periodic digest report. */
     public void onReport(DigestReport report) {
-        if (state.outOfServiceError() != null || state.configuration().member(report.storeId()) == null) {
+        if (!state.isComparable() || state.configuration().member(report.storeId()) == null) {
             return;
         }
         if (report.index() > digest.index()) {
@@ -205,12 +224,13 @@ public final class DivergenceDetector {
     }
 
     private boolean compare(DigestReport report) {
-        if (!digest.hasDigestAt(report.index())) {
+        if (!digest.hasDigestAt(report.index()) || state.isSettled(report.index())) {
             return true;
         }
         long peer = report.storeId();
         if (digest.at(report.index()) == report.digest()) {
             onMatch.accept(peer);
+            matchIndexes.put(peer, report.index());
             reportedByPeer.remove(peer);
         } else if (inquiry == null && !isSettled(reportedByPeer.get(peer))) {
             begin(report.index());
@@ -262,6 +282,9 @@ public final class DivergenceDetector {
     }
 
     private DigestReply answer(long call, long at) {
+        if (state.choice().isSuperseded()) {
+            return new DigestReply(call, self, at, 1, 0, 0); // The empty range keeps this state out of the search.
+        }
         return new DigestReply(call, self, at, digest.oldest(), digest.index(), digest.at(at));
     }
 
@@ -418,6 +441,8 @@ public final class DivergenceDetector {
         if (isNew) {
             listener.accept(finding);
         }
+        onSearched.accept(
+                finding, current.answers() == state.configuration().members().size());
     }
 
     private long findOutlier(DivergenceSearch current) {

@@ -3,12 +3,14 @@ package dev.huck.runtime.comparison;
 import dev.huck.runtime.cluster.Configuration;
 import dev.huck.runtime.cluster.Member;
 import dev.huck.runtime.engine.StateDivergence;
+import dev.huck.runtime.machine.StateChoice;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -20,13 +22,17 @@ public final class DivergenceStatus {
     /** A rebuild may take less time than an operator's next look at the status, and its cause remains. */
     private static final long REBUILD_REPORTED_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-    private static final String DIFFERS_FROM_LEADER =
-            "MACHINE this node's state differs from the leader's (see RAFT HEALTH); nothing was done, ask another node";
+    private static final String LOOK_FOR_CAUSE =
+            " Look for nondeterministic code, a read that changes the state, or faulty hardware.";
+
+    private static final String NOT_SERVED =
+            "MACHINE this node's state may differ from the state that is served (see RAFT HEALTH); nothing was done, ask another node";
 
     private final long self;
     private final String group;
     private final LongSupplier clock;
     private final LongSupplier leader;
+    private final Supplier<StateChoice> choice;
     private long lastLeader;
     /** Spares each command the lock until the first undecided difference. */
     private volatile boolean hasBeenUndecided;
@@ -41,13 +47,24 @@ public final class DivergenceStatus {
 
     private boolean isRebuilt;
     private boolean isUnrecoverable;
-    private long rebuiltAt;
+    private boolean isSuperseded;
+    private boolean awaitsOperator;
+
+    /** What has last happened to the state, as the end of a sentence about it; null for nothing. */
+    private @Nullable String event;
+
+    private long eventAt;
+
+    /** The sentence about the copy of the last differing state. */
+    private String copy = "";
 
     /**
      * @param clock a monotonic clock
      * @param leader returns the leader's store id, or 0
      */
-    public DivergenceStatus(long self, String group, LongSupplier clock, LongSupplier leader) {
+    public DivergenceStatus(
+            long self, String group, LongSupplier clock, LongSupplier leader, Supplier<StateChoice> choice) {
+        this.choice = choice;
         this.leader = leader;
         this.self = self;
         this.group = group;
@@ -84,15 +101,53 @@ public final class DivergenceStatus {
         isRebuilt = false;
     }
 
-    /** Returns the error for clients while this replica differs from the leader, and no majority decides; otherwise null. */
+    /** Returns the error for clients unless this replica's state is the one that is served; otherwise null. */
     public @Nullable String refusal() {
-        return hasBeenUndecided && differsFromLeader() ? DIFFERS_FROM_LEADER : null;
+        StateChoice applied = choice.get();
+        boolean refuses = applied.isSuperseded()
+                || (applied.provisional() == 0 ? hasBeenUndecided && awaitsChoice() : applied.provisional() != self);
+        return refuses ? NOT_SERVED : null;
     }
 
-    private synchronized boolean differsFromLeader() {
+    /** Until all members can log a choice, the leader's state is served. */
+    private synchronized boolean awaitsChoice() {
+        if (configuration.protocol() >= StateChoice.MIN_PROTOCOL) {
+            return isUndecided();
+        }
         long known = leader.getAsLong();
         lastLeader = known == 0 ? lastLeader : known;
         return undecided.containsKey(lastLeader);
+    }
+
+    synchronized boolean isUndecided() {
+        return !undecided.isEmpty();
+    }
+
+    synchronized void forgetUndecided() {
+        undecided.clear();
+    }
+
+    /** @param needsOperator whether this node runs another program than the chosen one */
+    synchronized void onSuperseded(boolean needsOperator) {
+        isSuperseded = true;
+        awaitsOperator = needsOperator;
+    }
+
+    synchronized void onChosen(long index) {
+        isSuperseded = false;
+        report(" was chosen at index " + index + " for all nodes." + LOOK_FOR_CAUSE);
+    }
+
+    /** @param file null if no copy was written */
+    synchronized void onCopy(@Nullable String file) {
+        copy = file == null
+                ? " The node has no copy of the differing state."
+                : " A copy of the differing state is in the file " + file + " of the replica's directory.";
+    }
+
+    private void report(String what) {
+        event = what;
+        eventAt = clock.getAsLong();
     }
 
     /** Equal results do not show that the states are equal. */
@@ -113,7 +168,16 @@ public final class DivergenceStatus {
         isUnrecoverable = false;
         if (own != null && !isRebuilt) {
             isRebuilt = true;
-            rebuiltAt = clock.getAsLong();
+            report(" differed from that on the other nodes (" + own.location()
+                    + "), and was rebuilt: writes that this node has answered meanwhile may have had other results."
+                    + copy + LOOK_FOR_CAUSE);
+        }
+        StateChoice applied = choice.get();
+        if (isSuperseded && !applied.isSuperseded() && applied.index() > 0) {
+            isSuperseded = false;
+            report(" was replaced with that of " + nodes(Set.of(applied.chosen())) + ", which was chosen at index "
+                    + applied.index() + ": writes that this node had answered may have had other results."
+                    + copy + LOOK_FOR_CAUSE);
         }
     }
 
@@ -133,17 +197,29 @@ public final class DivergenceStatus {
                                     + " empty its directory and let it join again."
                             : "is rebuilding it.");
         }
+        StateChoice applied = choice.get();
+        if (applied.isSuperseded()) {
+            return state + " is not served, because that of " + nodes(Set.of(applied.chosen()))
+                    + " was chosen at index " + applied.index() + "." + copy
+                    + (awaitsOperator
+                            ? " The two nodes run different programs. Send RAFT CHOOSE with the node that has the right data."
+                            : " The node is installing the chosen state. If no node has it any more, send RAFT CHOOSE with another node.");
+        }
+        if (applied.provisional() != 0) {
+            return state + " may differ from that on other nodes, and no majority shows which is right, so only "
+                    + nodes(Set.of(applied.provisional())) + " serves until all members have compared their states."
+                    + " Start the members that are down, or send RAFT CHOOSE with the node that has the right data.";
+        }
         if (!undecided.isEmpty()) {
             return state + " differs from that on " + nodes(undecided.keySet()) + " ("
                     + undecided.values().iterator().next().location()
-                    + "), and no majority shows which is right, so only the leader's state is served. Move the leadership to a node"
-                    + " with the right data, and let the nodes that differ join again with empty directories.";
+                    + "), and no majority shows which is right, so "
+                    + (configuration.protocol() >= StateChoice.MIN_PROTOCOL
+                            ? "the nodes are choosing one state."
+                            : "only the leader's state is served. Move the leadership to a node"
+                                    + " with the right data, and let the nodes that differ join again with empty directories.");
         }
-        return own != null && clock.getAsLong() - rebuiltAt < REBUILD_REPORTED_NANOS
-                ? state + " differed from that on the other nodes (" + own.location()
-                        + "), and was rebuilt: writes that this node has answered meanwhile may have had other results."
-                        + " Look for nondeterministic code, a read that changes the state, or faulty hardware."
-                : null;
+        return event != null && clock.getAsLong() - eventAt < REBUILD_REPORTED_NANOS ? state + event : null;
     }
 
     /** Names members, such as "node 2" or "the nodes 2, 3". */

@@ -4,16 +4,20 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Result;
 import dev.huck.runtime.cluster.Configuration;
+import dev.huck.runtime.cluster.Member;
 import dev.huck.runtime.coverage.CoverageMark;
+import dev.huck.runtime.engine.ClusterAdmin;
 import dev.huck.runtime.engine.StateDivergence;
 import dev.huck.runtime.env.BatchExecutor;
 import dev.huck.runtime.machine.InternalLogCommands;
 import dev.huck.runtime.machine.ReplicatedState;
+import dev.huck.runtime.machine.StateChoice;
 import dev.huck.runtime.message.DigestMessage.ChecksumReply;
 import dev.huck.runtime.message.DigestMessage.ChecksumRequest;
 import dev.huck.runtime.process.ProcessResources;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -63,6 +67,7 @@ public final class StateComparer {
 
     private @Nullable StateComparison lastComplete;
     private @Nullable StateDivergence lastReported;
+    private Consumer<StateComparison> onCompared = comparison -> {};
     private boolean hasBeenMember;
     private boolean isStopped;
 
@@ -115,6 +120,15 @@ public final class StateComparer {
         }
     }
 
+    /** Sets the listener that gets each complete comparison. Call before starting. */
+    void onCompared(Consumer<StateComparison> listener) {
+        onCompared = listener;
+    }
+
+    boolean canCompare() {
+        return computer.isOffered();
+    }
+
     public void stop() {
         isStopped = true;
         exchange.cancel();
@@ -141,7 +155,7 @@ public final class StateComparer {
                         now()); // The others have run these commands, perhaps with another program.
             }
         }
-        if (compare == null || isStopped || !hasPeers()) {
+        if (compare == null || isStopped || !hasPeers() || !state.isComparable()) {
             return;
         }
         if (InternalLogCommands.isRegular(compare) && scheduler.isTooSoon(now())) {
@@ -185,6 +199,29 @@ public final class StateComparer {
             check();
         });
         return agreement;
+    }
+
+    /** Logs an operator's choice of a member's state. The stage completes with the error reply, if there is one. */
+    public CompletionStage<Optional<String>> choose(String idOrAddress) {
+        Configuration configuration = state.configuration();
+        Member member = configuration.members().stream()
+                .filter(each ->
+                        each.nodeId().equals(idOrAddress) || each.address().equals(idOrAddress))
+                .findFirst()
+                .orElse(null);
+        String unknown = "ERR " + ClusterAdmin.UNKNOWN_PEER;
+        if (!channel.isSupported()) {
+            return CompletableFuture.completedFuture(Optional.ofNullable(obstacle()));
+        } else if (member == null) {
+            return CompletableFuture.completedFuture(Optional.of(unknown));
+        } else if (configuration.protocol() < StateChoice.MIN_PROTOCOL) {
+            return CompletableFuture.completedFuture(Optional.of(
+                    "ERR a state can't be chosen until the upgrade of Huck is complete (see RAFT VERSION)"));
+        }
+        return log.write(StateChoice.byOperator(member.storeId()))
+                .thenApply(result -> result instanceof Result.Error error
+                        ? Optional.of(error.message())
+                        : result.asLong() == 1 ? Optional.empty() : Optional.of(unknown));
     }
 
     private void checkSoon() {
@@ -238,8 +275,8 @@ public final class StateComparer {
     private @Nullable String obstacle() {
         if (!channel.isSupported()) {
             return "ERR the engine " + host.options().engine() + " can't compare the states of replicas";
-        } else if (state.outOfServiceError() != null) {
-            return state.outOfServiceError();
+        } else if (!state.isComparable()) {
+            return state.refusal();
         } else if (!computer.isOffered()) {
             return "ERR the state machine does not offer its state for a comparison: implement Machine.comparableState";
         }
@@ -337,6 +374,7 @@ public final class StateComparer {
             lastReported = divergence;
             rebuilder.onDivergence(divergence);
         }
+        onCompared.accept(comparison);
     }
 
     private void endRequest(Request ended) {

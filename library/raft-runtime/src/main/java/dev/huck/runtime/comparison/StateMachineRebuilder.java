@@ -7,6 +7,7 @@ import dev.huck.runtime.engine.Replicator;
 import dev.huck.runtime.engine.StateDivergence;
 import dev.huck.runtime.env.BatchExecutor;
 import dev.huck.runtime.logging.EngineLogger;
+import dev.huck.runtime.machine.DiskStateKeeper;
 import dev.huck.runtime.machine.ReplicatedState;
 import dev.huck.runtime.machine.ReplicatedStateListener;
 import dev.huck.runtime.machine.WriteExecutor;
@@ -18,7 +19,7 @@ import org.slf4j.Logger;
 
 /**
  * Takes the state machine out of service when its state can't be trusted, and rebuilds it from a snapshot. A rebuild
- * follows a failure, a divergence from all other members, or the receipt of a newer snapshot from the leader. State
+ * follows a failure, a divergence from all other members, or the receipt of a newer snapshot or of the chosen state. State
  * machine thread only, unless stated otherwise.
  */
 public final class StateMachineRebuilder {
@@ -32,6 +33,7 @@ public final class StateMachineRebuilder {
     private final Replicator replicator;
     private final ReplicatedStateListener listener;
     private final DivergenceStatus status;
+    private final StateCopier copier;
     private final LongSupplier lastIndexOfEarlierProgram;
 
     private long backOff = MIN_BACK_OFF_NANOS;
@@ -62,8 +64,10 @@ public final class StateMachineRebuilder {
             Replicator replicator,
             ReplicatedStateListener listener,
             DivergenceStatus status,
+            StateCopier copier,
             LongSupplier lastIndexOfEarlierProgram) {
         this.status = status;
+        this.copier = copier;
         this.lastIndexOfEarlierProgram = lastIndexOfEarlierProgram;
         this.inbox = inbox;
         this.state = state;
@@ -119,6 +123,9 @@ public final class StateMachineRebuilder {
 
     /** Reports a divergence between this node and other members to the replicator. */
     public void onDivergence(StateDivergence divergence) {
+        if (state.isSettled(divergence.index())) {
+            return;
+        }
         boolean again = divergenceIndex != 0 && (divergence.index() == divergenceIndex || !divergence.exact());
         if (divergence.part() != null) {
             differingChecksumIndex = divergence.index();
@@ -133,12 +140,14 @@ public final class StateMachineRebuilder {
     }
 
     /**
-     * Reads may have changed the majority too. Without a majority the leader keeps its state, because a write that is not
+     * Reads may have changed the majority too. Without a majority the serving replica keeps its state, because a write that is not
      * deterministic would get another value than clients have read.
      */
     private boolean mayBeChangedByARead(StateDivergence divergence) {
+        long provisional = state.choice().provisional();
+        boolean isServing = provisional == 0 ? replicator.state().isLeader() : provisional == status.self();
         return divergence.part() != null
-                && (divergence.outlier() != 0 || !replicator.state().isLeader())
+                && (divergence.outlier() != 0 || !isServing)
                 && SchemaAware.of(state.machine()).canReadsChangeState();
     }
 
@@ -148,6 +157,7 @@ public final class StateMachineRebuilder {
             return;
         }
         long kept = Math.max(lastKeptIndex(), lastIndexOfEarlierProgram.getAsLong());
+        copier.keepCopyBeforeRebuild(divergence.index());
         long first = discardSnapshots(kept + 1, divergence.index(), base);
         if (first != 0) {
             LOG.warn("this node rebuilds its state too, because a read may have changed it");
@@ -168,6 +178,33 @@ public final class StateMachineRebuilder {
         }
     }
 
+    /** Withdraws the recorded outcomes of a superseded state, which would keep this node from starting. */
+    void discardOutcomes() {
+        if (executor.outcomes().isRecording()) {
+            executor.outcomes().discardRecords();
+            listener.changed();
+        }
+    }
+
+    /** Replaces a superseded state with the newest snapshot, which has the chosen state. */
+    void installChosenState() {
+        if (stopped) {
+            return;
+        }
+        executor.outcomes().discardRecords();
+        executor.outcomes().forgetEarlier();
+        DiskStateKeeper disk = state.disk();
+        if (disk != null) {
+            disk.invalidate(); // Its last commit may be newer than the snapshot.
+        }
+        divergenceIndex = 0;
+        rebuildBefore(Long.MAX_VALUE, "a difference between the nodes");
+    }
+
+    StateCopier copier() {
+        return copier;
+    }
+
     /** Thread-safe. */
     public DivergenceStatus status() {
         return status;
@@ -178,7 +215,7 @@ public final class StateMachineRebuilder {
      * {@link dev.huck.runtime.engine.ReplicatedMachine#onLocalDivergence}.
      */
     public void onLocalDivergence(long index, long base, boolean again) {
-        if (state.outOfServiceError() != null) {
+        if (state.outOfServiceError() != null || state.isSettled(index)) {
             return;
         }
         if (precaution != null) {
@@ -220,6 +257,7 @@ public final class StateMachineRebuilder {
      */
     private long discardSuspectSnapshots(long index, long base) {
         long earliest = index == differingChecksumIndex ? Math.min(index, lastKeptIndex() + 1) : index;
+        copier.keepCopyBeforeRebuild(index);
         return discardSnapshots(earliest, index, base);
     }
 
@@ -242,7 +280,15 @@ public final class StateMachineRebuilder {
      */
     private long lastKeptIndex() {
         long start = executor.outcomes().lastStepIndex() > 0 ? lastIndexOfEarlierProgram.getAsLong() : 0;
-        return Math.max(equalIndex, Math.max(start, state.indexAfterDroppedVersions()));
+        return Math.max(
+                Math.max(equalIndex, firstChosenSnapshotIndex()), Math.max(start, state.indexAfterDroppedVersions()));
+    }
+
+    /** A replay from before a final choice does not compute the chosen state. */
+    private long firstChosenSnapshotIndex() {
+        long choice = state.choice().index();
+        long after = state.indexAfterSnapshotFrom(choice);
+        return choice == 0 || after == Long.MAX_VALUE ? choice : after - 1;
     }
 
     private void scheduleRebuild() {

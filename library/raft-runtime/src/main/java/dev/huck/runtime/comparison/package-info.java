@@ -15,6 +15,12 @@
  * because no program may be able to repeat the earlier ones. A checksum that each write updates would miss a change
  * that no write has made.
  *
+ * <p><b>Without a majority, the log chooses one state</b> ({@code StateChooser}). No replica that knows of the difference
+ * serves until that entry. Whether a replica is superseded follows from applying the entry, so a restart needs no further
+ * file. A superseded replica stays out of comparisons, keeps a copy ({@code StateCopier}), and fetches a snapshot
+ * ({@code ChosenStateTransfer}). Taking it out of service would be simpler, but then no leader could log another choice
+ * once the chosen replica is lost.
+ *
  * <p><b>The log decides the outcome of a command that throws an {@code Error}</b> ({@code FailedStepResolver}), because
  * a stack may overflow on one node and not on another. A failed node reports the failure and reads the log without
  * applying it, until the first {@code RUN} or {@code DROP}; then it rebuilds its state. A command is dropped only if no

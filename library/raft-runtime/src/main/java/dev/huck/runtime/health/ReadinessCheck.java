@@ -148,7 +148,7 @@ public final class ReadinessCheck {
             return new Check("machine", false, "is being rebuilt");
         }
         if (runner.refusesClients()) {
-            return new Check("machine", false, "differs from the leader's");
+            return new Check("machine", false, "differs from the state that is served");
         }
         if (isStuck(runner.health().stalledNanos())) {
             return new Check("machine", false, "has answered nothing" + FOR_TOO_LONG);

@@ -140,7 +140,7 @@ public final class DiskStateKeeper {
     }
 
     /** Returns the index up to which the state is durable; 0 if there is no state. */
-    long committedIndex() {
+    public long committedIndex() {
         return committed.index();
     }
 
@@ -199,7 +199,7 @@ public final class DiskStateKeeper {
     }
 
     /** Durably declares that the store holds no usable state. */
-    void invalidate() {
+    public void invalidate() {
         cancelCheckpoint();
         run("rolled back", store::rollback);
         if (committedIndex() > 0) {

@@ -245,6 +245,8 @@ public final class InternalLogCommands {
             } else if (RestoreHold.isRelease(command)) {
                 state.clients().restoreHold().release(context.index());
                 reply.ok();
+            } else if (StateChoice.isChoice(command) && state.configuration().protocol() >= StateChoice.MIN_PROTOCOL) {
+                reply.integer(state.choose(command, context.index()) ? 1 : 0);
             } else if (isCompare(command)) {
                 reply.integer(context.index());
             } else if (FailedStepCommand.decode(command) != null) {

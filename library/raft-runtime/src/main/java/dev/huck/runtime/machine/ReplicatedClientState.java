@@ -28,6 +28,7 @@ import java.util.Map;
  * @param schemas the schemas of the members' programs
  * @param time how far replicated time is ahead of the clocks, and whether they have confirmed it
  * @param feed the emitted events and their consumers
+ * @param choice which state counts where replicas differ
  */
 public record ReplicatedClientState(
         SessionTable sessions,
@@ -38,7 +39,8 @@ public record ReplicatedClientState(
         RestoreHold restoreHold,
         SchemaTable schemas,
         AppliedTime time,
-        ReplicatedFeed feed) {
+        ReplicatedFeed feed,
+        AppliedStateChoice choice) {
     /** A section without content, which releases up to 1.0.0 wrote. */
     private static final byte TIMERS_FORMAT = 'T';
 
@@ -58,7 +60,8 @@ public record ReplicatedClientState(
                 new RestoreHold(false),
                 new SchemaTable(),
                 new AppliedTime(AppliedTime.Captured.INITIAL),
-                new ReplicatedFeed());
+                new ReplicatedFeed(),
+                new AppliedStateChoice(StateChoice.NONE));
     }
 
     /** An immutable copy of the replicated client state, for a snapshot. */
@@ -71,12 +74,14 @@ public record ReplicatedClientState(
             boolean isHeld,
             SchemaTable schemas,
             AppliedTime.Captured time,
-            Snapshot feed) {
+            Snapshot feed,
+            StateChoice choice) {
 
-        /** Writes the groups, the hold, the time, the feed, the schemas, the subscriber counts, the users, the blocked commands and the sessions, in this order. */
+        /** Writes the groups, the hold, the choice, the time, the feed, the schemas, the subscriber counts, the users, the blocked commands and the sessions, in this order. */
         public void writeTo(DataOutput out) throws IOException {
             GroupDirectoryCodec.write(groups, out);
             RestoreHold.write(isHeld, out);
+            choice.writeTo(out);
             time.writeTo(out);
             feed.writeTo(out);
             feed.discard();
@@ -89,6 +94,15 @@ public record ReplicatedClientState(
     }
 
     public ClientStateSnapshot capture() {
+        return capture(choice.get());
+    }
+
+    /** Like {@link #capture()}, for a copy from which a cluster can be restored although the state is superseded. */
+    public ClientStateSnapshot captureForCopy() {
+        return capture(choice.get().notSuperseded());
+    }
+
+    private ClientStateSnapshot capture(StateChoice withChoice) {
         return new ClientStateSnapshot(
                 sessions.capture(),
                 blockedCommands.capture(),
@@ -98,7 +112,8 @@ public record ReplicatedClientState(
                 restoreHold.isHeld(),
                 schemas.capture(),
                 time.capture(),
-                feed.capture());
+                feed.capture(),
+                withChoice);
     }
 
     /**
@@ -116,6 +131,11 @@ public record ReplicatedClientState(
         }
         boolean isHeld = format == RestoreHold.FORMAT;
         if (isHeld) {
+            format = in.readByte();
+        }
+        StateChoice choice = StateChoice.NONE;
+        if (format == StateChoice.FORMAT) {
+            choice = StateChoice.read(in);
             format = in.readByte();
         }
         long timeLead = 0;
@@ -169,6 +189,7 @@ public record ReplicatedClientState(
                 new RestoreHold(isHeld),
                 schemas,
                 new AppliedTime(new AppliedTime.Captured(timeLead, unconfirmedAt)),
-                feed);
+                feed,
+                new AppliedStateChoice(choice));
     }
 }

@@ -61,7 +61,8 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     private Configuration configuration = Configuration.EMPTY;
 
     private boolean allowsBlocking = true;
-    private ReplicatedClientState clients = new ReplicatedClientState();
+    private long self;
+    private volatile ReplicatedClientState clients = new ReplicatedClientState();
     private final StateDigest digest = new StateDigest();
 
     /**
@@ -120,6 +121,30 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     public @Nullable String refusal() {
         String error = outOfServiceError;
         return error != null ? error : otherRefusal.get();
+    }
+
+    /** Sets this replica's store id. Call before the start. */
+    public void setSelf(long storeId) {
+        self = storeId;
+    }
+
+    /** Returns what the log has decided about differing replicas. Thread-safe. */
+    public StateChoice choice() {
+        return clients.choice().get();
+    }
+
+    boolean choose(Command choice, long entry) {
+        return clients.choice().apply(choice, entry, configuration, self);
+    }
+
+    /** Whether the state takes part in comparisons. Superseded states must not outvote the chosen one. */
+    public boolean isComparable() {
+        return outOfServiceError == null && !choice().isSuperseded();
+    }
+
+    /** Whether a final choice has dealt with a difference at an index. */
+    public boolean isSettled(long differingIndex) {
+        return choice().isSuperseded() || differingIndex < choice().index();
     }
 
     /** Takes the current instance out of service: it serves no more reads and applies no more entries. */
@@ -281,6 +306,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
         allowsBlocking = to.members().isEmpty() || to.protocol() >= 3;
         subscriberCounts().onConfiguration(to);
         clients.schemas().onConfiguration(to);
+        clients.choice().onConfiguration(to);
         clients.feed().setPeerProtocol(to.protocol());
         AddedState.setVersion(instance, to, clients.schemas());
     }

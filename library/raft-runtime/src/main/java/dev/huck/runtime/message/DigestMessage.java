@@ -1,11 +1,12 @@
 package dev.huck.runtime.message;
 
+import dev.huck.raft.api.spi.LogPosition;
 import java.util.Collections;
 import java.util.Map;
 
 /**
  * The messages with which nodes compare digests of all commands that their state machines have applied, and of the
- * results, and checksums of their states. They are handled outside the consensus core, which does not depend on them.
+ * results, and checksums of their states, and with which they fetch a chosen state. They are handled outside the consensus core, which does not depend on them.
  */
 public sealed interface DigestMessage extends PeerMessage {
 
@@ -20,6 +21,10 @@ public sealed interface DigestMessage extends PeerMessage {
         void on(ChecksumRequest request);
 
         void on(ChecksumReply reply);
+
+        void on(ChosenStateRequest request);
+
+        void on(ChosenStateChunk chunk);
     }
 
     /** Calls the handler's method for this record type. */
@@ -88,6 +93,37 @@ public sealed interface DigestMessage extends PeerMessage {
      * @param index an entry that has a command to compare the states
      */
     record ChecksumRequest(long index) implements DigestMessage {
+        @Override
+        public void handle(Handler handler) {
+            handler.on(this);
+        }
+    }
+
+    /**
+     * Asks for a chunk of a snapshot of the state that the log has chosen. A node that lacks that state does not reply.
+     *
+     * @param storeId the sender's store
+     * @param choiceIndex the entry of the choice
+     * @param minIndex an entry that the snapshot must include
+     * @param position the snapshot that is being received; ignored at offset 0
+     */
+    record ChosenStateRequest(long storeId, long choiceIndex, long minIndex, LogPosition position, long offset)
+            implements DigestMessage {
+        @Override
+        public void handle(Handler handler) {
+            handler.on(this);
+        }
+    }
+
+    /**
+     * A chunk of a snapshot of the chosen state.
+     *
+     * @param storeId the sender's store
+     * @param total the length of the snapshot's file
+     */
+    @SuppressWarnings("ArrayRecordComponent") // these records are never compared, so array equality does not matter
+    record ChosenStateChunk(long storeId, LogPosition position, long total, long offset, byte[] bytes)
+            implements DigestMessage {
         @Override
         public void handle(Handler handler) {
             handler.on(this);

@@ -82,6 +82,11 @@ public final class OutcomeTracker {
         }
     }
 
+    /** Stops comparing with earlier processes, whose state has been replaced with another node's. */
+    public void forgetEarlier() {
+        earlier = null;
+    }
+
     /** Like {@link #discardRecords}, but records the replay that follows. */
     public void restartRecords() {
         boolean wasRecording = isRecording;

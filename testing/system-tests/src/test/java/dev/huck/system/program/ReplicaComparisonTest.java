@@ -142,7 +142,7 @@ class ReplicaComparisonTest {
                 cluster.node(node).snapshot().toCompletableFuture().join();
             }
             assertContains(compare(cluster.node(0)), "in 'fees'");
-            awaitDifference(cluster.node(1), "group default", "'fees'", "was rebuilt");
+            awaitDifference(cluster.node(1), "group default", "'fees'", "was rebuilt", "snapshots/differing-");
             Await.until("the states are equal", () -> compare(cluster.node(0)).equals("OK"));
             assertEquals(2, cluster.send("fees").asLong());
         }
@@ -277,30 +277,6 @@ class ReplicaComparisonTest {
             Await.until("the states are equal", () -> compare(cluster.node(0)).equals("OK"));
             Await.until(
                     "the status is clear", () -> differences(cluster.node(0)).isEmpty());
-        }
-    }
-
-    @Test
-    void withoutAMajorityOnlyTheLeaderServesAndATransferChoosesTheState() throws Exception {
-        try (TestCluster cluster = TestCluster.of(2, this::unreliableBank).start()) {
-            isNextFeeWrong.set(true);
-            cluster.send("pay");
-            Node leader = cluster.node(cluster.leader());
-            Node follower = cluster.node(1 - cluster.leader());
-            assertContains(compare(follower), "differs");
-            awaitDifference(leader, "no majority");
-
-            long served = cluster.send("fees").asLong();
-            assertContains(call(follower, "fees"), "MACHINE this node's state differs from the leader's");
-            assertContains(call(follower, "pay"), "MACHINE");
-            assertFalse(follower.health().isReady());
-
-            leader.transferLeadership(follower.status().id())
-                    .toCompletableFuture()
-                    .join();
-            Await.until(
-                    "the other state is served", () -> call(follower, "fees").equals(Long.toString(100 - served)));
-            Await.until("the former leader refuses", () -> call(leader, "fees").startsWith("MACHINE"));
         }
     }
 

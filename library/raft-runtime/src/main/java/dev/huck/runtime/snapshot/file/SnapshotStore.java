@@ -181,7 +181,7 @@ public final class SnapshotStore implements AutoCloseable {
         List<String> all = disk.list(FOLDER);
         for (String listed : all) {
             String name = finishNameRewrite(listed, all);
-            if (name.equals(SAVED) || name.equals(RECEIVED)) {
+            if (name.equals(SAVED) || name.equals(RECEIVED) || name.equals(StateCopies.TEMPORARY)) {
                 disk.delete(name);
             } else if (NAME.matcher(name).matches()) {
                 SnapshotInfo info = describe(name);
@@ -265,7 +265,7 @@ public final class SnapshotStore implements AutoCloseable {
     }
 
     /** Pads a number to the length of the largest long, so that file names sort like numbers. */
-    private static String padded(long number) {
+    static String padded(long number) {
         String digits = Long.toString(number);
         return "0".repeat(19 - digits.length()) + digits;
     }
@@ -346,7 +346,7 @@ public final class SnapshotStore implements AutoCloseable {
         boolean done = false;
         listener.onSaveStarted();
         try {
-            long length = write(header, snapshot);
+            long length = write(SAVED, header, snapshot, listener);
             SnapshotInfo info = publish(SAVED, header, length);
             done = true;
             return info;
@@ -363,10 +363,44 @@ public final class SnapshotStore implements AutoCloseable {
         return existing.isMarker() && !header.isMarker() && existing.position().equals(header.position());
     }
 
-    private long write(SnapshotHeader header, Snapshot snapshot) throws IOException {
-        try (Disk.File file = disk.open(SAVED)) {
+    /**
+     * Like {@link #save}, but writes one of the {@link StateCopies}, which is never published. It may run beside a save.
+     *
+     * @return the file's name
+     */
+    public String saveCopy(
+            LogPosition position, Configuration configuration, long stamp, long digest, Snapshot snapshot)
+            throws IOException {
+        try {
+            SnapshotWriteListener spaceCheck = new SnapshotWriteListener() {
+                @Override
+                public void beforeSaving(long offset) throws IOException {
+                    listener.beforeReceiving();
+                }
+            };
+            write(
+                    StateCopies.TEMPORARY,
+                    new SnapshotHeader(position, configuration, stamp, digest, false),
+                    snapshot,
+                    spaceCheck);
+            String name = StateCopies.publish(disk, position.index());
+            forceNames();
+            return name;
+        } finally {
+            deleteQuietly(StateCopies.TEMPORARY);
+        }
+    }
+
+    /** Returns the name of the oldest {@linkplain #saveCopy copy} that includes an entry; null if there is none. */
+    public @Nullable String findCopy(long index) throws IOException {
+        return StateCopies.find(disk, index);
+    }
+
+    private long write(String name, SnapshotHeader header, Snapshot snapshot, SnapshotWriteListener observer)
+            throws IOException {
+        try (Disk.File file = disk.open(name)) {
             file.truncate(0);
-            SnapshotOutputStream blocks = new SnapshotOutputStream(file, header.encode(), listener);
+            SnapshotOutputStream blocks = new SnapshotOutputStream(file, header.encode(), observer);
             DataOutputStream out = new DataOutputStream(blocks);
             snapshot.writeTo(out);
             long length = blocks.finish();
@@ -507,7 +541,7 @@ public final class SnapshotStore implements AutoCloseable {
     public ChunkReceipt receive(LogPosition position, long total, long offset, byte[] bytes) throws IOException {
         checkUsable();
         SnapshotInfo there = find(position);
-        if (there != null) {
+        if (there != null && !there.isMarker()) {
             return new ChunkReceipt(there.length(), there);
         }
         IncomingSnapshot current = incoming;

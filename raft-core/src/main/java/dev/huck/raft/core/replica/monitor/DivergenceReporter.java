@@ -53,7 +53,7 @@ public final class DivergenceReporter {
         } else {
             LOG.error(
                     "THE STATES OF THE NODES DIFFER, first {}: the state of {} differs from this node's, and there is"
-                            + " no majority to tell which is right, so only the leader's state is served. Is the machine deterministic, and do"
+                            + " no majority to tell which is right, so only one state is served (see RAFT HEALTH). Is the machine deterministic, and do"
                             + " all nodes run the same version of it? ({} members)",
                     where,
                     peers.describe(finding.others()),

@@ -52,6 +52,8 @@ record MessageCounterNames(String sent, String received) {
             named(DigestMessage.DigestReply.class, "comparison_answer"),
             named(DigestMessage.ChecksumRequest.class, "checksum_request"),
             named(DigestMessage.ChecksumReply.class, "checksum_reply"),
+            named(DigestMessage.ChosenStateRequest.class, "chosen_state_request"),
+            named(DigestMessage.ChosenStateChunk.class, "chosen_state_chunk"),
             named(MemberStatusMessage.StatusRequest.class, "roll_call_question"),
             named(MemberStatusMessage.StatusReply.class, "roll_call_answer"),
             named(TransportMessage.TransportRequest.class, "transport_request"),

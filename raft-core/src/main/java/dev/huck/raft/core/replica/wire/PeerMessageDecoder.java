@@ -92,6 +92,8 @@ final class PeerMessageDecoder {
     static final byte TRANSPORT_REPLY = 42;
     static final byte CHECKSUM_REQUEST = 43;
     static final byte CHECKSUM_REPLY = 44;
+    static final byte CHOSEN_STATE_REQUEST = 45;
+    static final byte CHOSEN_STATE_CHUNK = 46;
 
     /** The encoded size of an entry in {@link Append} without its payload: the term and the payload's length. */
     private static final int ENTRY_HEADER = 8 + 4;
@@ -129,6 +131,10 @@ final class PeerMessageDecoder {
             case CHECKSUM_REPLY ->
                 new DigestMessage.ChecksumReply(
                         in.i64(), in.i64(), in.coded(PROGRESS, "a progress"), in.i64(), checksumParts(in));
+            case CHOSEN_STATE_REQUEST ->
+                new DigestMessage.ChosenStateRequest(in.i64(), in.i64(), in.i64(), in.position(), in.i64());
+            case CHOSEN_STATE_CHUNK ->
+                new DigestMessage.ChosenStateChunk(in.i64(), in.position(), in.i64(), in.i64(), in.bytes());
             case TRANSPORT_REQUEST ->
                 new TransportMessage.TransportRequest(in.i64(), ForwardingCodec.command(in.bytes()));
             case TRANSPORT_REPLY -> new TransportMessage.TransportReply(in.i64(), in.text());

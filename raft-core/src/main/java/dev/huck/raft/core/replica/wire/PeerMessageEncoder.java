@@ -380,6 +380,26 @@ final class PeerMessageEncoder
     }
 
     @Override
+    public void on(DigestMessage.ChosenStateRequest m) {
+        out.i8(PeerMessageDecoder.CHOSEN_STATE_REQUEST);
+        out.i64(m.storeId());
+        out.i64(m.choiceIndex());
+        out.i64(m.minIndex());
+        out.position(m.position());
+        out.i64(m.offset());
+    }
+
+    @Override
+    public void on(DigestMessage.ChosenStateChunk m) {
+        out.i8(PeerMessageDecoder.CHOSEN_STATE_CHUNK);
+        out.i64(m.storeId());
+        out.position(m.position());
+        out.i64(m.total());
+        out.i64(m.offset());
+        out.bytes(m.bytes());
+    }
+
+    @Override
     public void on(TransportMessage.TransportRequest m) {
         out.i8(PeerMessageDecoder.TRANSPORT_REQUEST);
         out.i64(m.call());

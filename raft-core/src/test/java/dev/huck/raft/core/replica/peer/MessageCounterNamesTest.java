@@ -17,7 +17,7 @@ class MessageCounterNamesTest {
             join_request confirm join_reply invitation outdated forwarding_open forwarding_opened forwarding_commands
             forwarding_answers forwarding_closed forwarding_expected forwarding_left comparison_report
             comparison_question comparison_answer roll_call_question roll_call_answer introduction
-            transport_request transport_reply checksum_request checksum_reply""";
+            transport_request transport_reply checksum_request checksum_reply chosen_state_request chosen_state_chunk""";
 
     @Test
     void everyMessageTypeIsCountedUnderItsReleasedName() {

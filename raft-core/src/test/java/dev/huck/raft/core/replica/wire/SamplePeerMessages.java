@@ -135,6 +135,8 @@ final class SamplePeerMessages {
                 new DigestMessage.ChecksumRequest(5),
                 new DigestMessage.ChecksumReply(-77, 5, Progress.BEHIND),
                 new DigestMessage.ChecksumReply(-77, 5, Progress.DONE, -6, Map.of("größe", -1L)),
+                new DigestMessage.ChosenStateRequest(-77, 5, 6, new LogPosition(7, 2), 8),
+                new DigestMessage.ChosenStateChunk(-77, new LogPosition(7, 2), 11, 8, new byte[] {1, 2, 3}),
                 new DigestMessage.DigestRequest(4, 5),
                 new DigestMessage.DigestReply(4, -77, 5, 3, 9, -6));
     }

@@ -79,6 +79,7 @@ public final class StateMachineCorruptionFault {
         }
         isCorrupted = true;
         corruptedIndex = position >> 16;
+        process.allowSnapshots(); // The node may copy its state before its listener hears of the difference.
         world.trace(process.host().number(), "has a bit flipped at index " + (position >> 16) + ": " + armed);
         return armed;
     }
@@ -111,6 +112,7 @@ public final class StateMachineCorruptionFault {
         if (event instanceof NodeEvent.Diverged diverged) {
             checkReport(host, diverged);
             isDetected = true;
+            process.allowSnapshots(); // The node may copy its state, or save it because it is chosen.
             if (host == victim && isBlamed(host, diverged)) {
                 found = process.machineAs(Machine.class).orElse(null);
                 foundAt = world.now();
@@ -154,6 +156,7 @@ public final class StateMachineCorruptionFault {
         return isTouched
                 || host.stateFolder().contains(RegisterMachine.CORRUPTED_MARKER)
                 || host.disk().names().stream()
+                        .filter(name -> !SimHost.isStateCopy(name))
                         .anyMatch(name -> host.disk().contains(name, RegisterMachine.CORRUPTED_MARKER));
     }
 

@@ -275,6 +275,9 @@ public final class SimHost {
 
     /** Whether a file in the snapshot folder is a complete snapshot, whose name ends with its index. */
     public static boolean isSnapshot(String name) {
+        if (isStateCopy(name)) {
+            return false;
+        }
         int dash = name.lastIndexOf('-');
         for (int i = dash + 1; i < name.length(); i++) {
             if (!Character.isDigit(name.charAt(i))) {
@@ -282,6 +285,11 @@ public final class SimHost {
             }
         }
         return dash >= 0;
+    }
+
+    /** Whether a file is a copy of a differing state, which no node loads. */
+    public static boolean isStateCopy(String name) {
+        return name.contains("snapshots/differing-");
     }
 
     /** The last entry that a snapshot covers. */
