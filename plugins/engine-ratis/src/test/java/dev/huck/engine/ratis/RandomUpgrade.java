@@ -308,6 +308,6 @@ final class RandomUpgrade {
     }
 
     private static boolean needsOperator(String problem) {
-        return Stream.of("join again", "no majority").anyMatch(problem::contains);
+        return Stream.of("join again", "no majority", "different programs").anyMatch(problem::contains);
     }
 }
