@@ -28,8 +28,11 @@ final class DataFlow {
     private static final class Analysis extends Analyzer<SourceValue> {
         final Map<Integer, Set<Integer>> successors = new HashMap<>();
 
-        Analysis() {
-            super(new Tracer());
+        final Tracer tracer;
+
+        Analysis(Tracer tracer) {
+            super(tracer);
+            this.tracer = tracer;
         }
 
         @Override
@@ -40,6 +43,9 @@ final class DataFlow {
 
     /** Follows a value through local variables and casts. */
     private static final class Tracer extends SourceInterpreter {
+        /** The instructions that take each instruction's value as an operand. */
+        final Map<AbstractInsnNode, Set<AbstractInsnNode>> users = new HashMap<>();
+
         Tracer() {
             super(Opcodes.ASM9);
         }
@@ -51,13 +57,44 @@ final class DataFlow {
 
         @Override
         public SourceValue unaryOperation(AbstractInsnNode instruction, SourceValue value) {
-            return instruction.getOpcode() == Opcodes.CHECKCAST ? value : super.unaryOperation(instruction, value);
+            if (instruction.getOpcode() == Opcodes.CHECKCAST) {
+                return value;
+            }
+            use(instruction, List.of(value));
+            return super.unaryOperation(instruction, value);
+        }
+
+        @Override
+        public SourceValue binaryOperation(AbstractInsnNode instruction, SourceValue first, SourceValue second) {
+            use(instruction, List.of(first, second));
+            return super.binaryOperation(instruction, first, second);
+        }
+
+        @Override
+        public SourceValue ternaryOperation(
+                AbstractInsnNode instruction, SourceValue first, SourceValue second, SourceValue third) {
+            use(instruction, List.of(first, second, third));
+            return super.ternaryOperation(instruction, first, second, third);
+        }
+
+        @Override
+        public SourceValue naryOperation(AbstractInsnNode instruction, List<? extends SourceValue> values) {
+            use(instruction, values);
+            return super.naryOperation(instruction, values);
+        }
+
+        private void use(AbstractInsnNode user, List<? extends SourceValue> values) {
+            for (SourceValue value : values) {
+                for (AbstractInsnNode source : value.insns) {
+                    users.computeIfAbsent(source, any -> new HashSet<>()).add(user);
+                }
+            }
         }
     }
 
     private Analysis analysisOf(Body body) {
         return byBody.computeIfAbsent(body, any -> {
-            Analysis analysis = new Analysis();
+            Analysis analysis = new Analysis(new Tracer());
             try {
                 analysis.analyze(body.owner().name, body.method());
             } catch (AnalyzerException e) {
@@ -65,6 +102,11 @@ final class DataFlow {
             }
             return analysis;
         });
+    }
+
+    /** Returns the instructions that take an instruction's value as an operand. */
+    Set<AbstractInsnNode> usersOf(AbstractInsnNode source, Body body) {
+        return analysisOf(body).tracer.users.getOrDefault(source, Set.of());
     }
 
     /** Returns the receiver and the arguments of a call; none if it can't be reached. */

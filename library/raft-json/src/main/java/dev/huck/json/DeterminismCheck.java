@@ -3,14 +3,18 @@ package dev.huck.json;
 import dev.huck.json.ProgramCode.Body;
 import dev.huck.json.ProgramCode.Call;
 import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.FieldInsnNode;
+import org.objectweb.asm.tree.JumpInsnNode;
 import org.objectweb.asm.tree.MethodInsnNode;
+import org.objectweb.asm.tree.VarInsnNode;
 
 /** Finds the clocks, the random numbers without a seed, and the changes of static fields in the code of writes. */
 final class DeterminismCheck {
@@ -55,18 +59,31 @@ final class DeterminismCheck {
 
     /** Returns a sentence for each mistake. */
     List<String> mistakesIn(Collection<Body> writes) {
-        return writes.stream()
-                .flatMap(body -> StreamSupport.stream(body.method().instructions.spliterator(), false)
-                        .flatMap(instruction -> mistakesOf(instruction)
-                                .map(mistake -> body.placeOf(instruction) + " " + mistake + ".")))
-                .distinct()
-                .toList();
+        Set<String> mistakes = new LinkedHashSet<>();
+        for (Body body : writes) {
+            for (AbstractInsnNode instruction : body.method().instructions) {
+                if (Call.isCallOrAccess(instruction)) {
+                    mistakesOf(instruction, body, writes)
+                            .forEach(mistake -> mistakes.add(body.placeOf(instruction) + " " + mistake + "."));
+                }
+            }
+        }
+        return List.copyOf(mistakes);
     }
 
-    private Stream<String> mistakesOf(AbstractInsnNode instruction) {
-        return instruction instanceof FieldInsnNode access
-                ? mistakesOf(access)
-                : Call.of(instruction).flatMap(DeterminismCheck::mistakesOf);
+    private Stream<String> mistakesOf(AbstractInsnNode instruction, Body body, Collection<Body> writes) {
+        if (!(instruction instanceof FieldInsnNode access)) {
+            return Call.of(instruction)
+                    .flatMap(DeterminismCheck::mistakesOf)
+                    .filter(any -> !LoggedValues.isOnlyLogged(instruction, body, code, writes));
+        }
+        String name = simpleName(access.owner) + "." + access.name;
+        // Compilers keep caches in fields with a $ in their names.
+        if ((access.getOpcode() == Opcodes.PUTSTATIC && !access.name.contains("$") && !isLazyConstant(access, body))
+                || isStaticCounter(access)) {
+            return Stream.of("changes the static field " + name + USE_FIELD);
+        }
+        return mistakesOfRead(access, name).filter(any -> !LoggedValues.isOnlyLogged(access, body, code, writes));
     }
 
     private static Stream<String> mistakesOf(Call call) {
@@ -79,13 +96,9 @@ final class DeterminismCheck {
         return RANDOM.matcher(whole).matches() ? Stream.of(calls + USE_RANDOM) : Stream.empty();
     }
 
-    private Stream<String> mistakesOf(FieldInsnNode access) {
-        String name = simpleName(access.owner) + "." + access.name;
+    private Stream<String> mistakesOfRead(FieldInsnNode access, String name) {
         int modifiers = code.fieldOf(access).map(field -> field.access).orElse(0);
-        // Compilers keep caches in fields with a $ in their names.
-        if ((access.getOpcode() == Opcodes.PUTSTATIC && !access.name.contains("$")) || isStaticCounter(access)) {
-            return Stream.of("changes the static field " + name + USE_FIELD);
-        } else if (access.getOpcode() == Opcodes.GETSTATIC
+        if (access.getOpcode() == Opcodes.GETSTATIC
                 || (access.getOpcode() == Opcodes.GETFIELD && (modifiers & Opcodes.ACC_TRANSIENT) != 0)) {
             if (CLOCK_FIELD.matcher(access.desc).matches()) {
                 return Stream.of("uses " + name + USE_TIME);
@@ -93,7 +106,34 @@ final class DeterminismCheck {
                 return Stream.of("uses " + name + USE_RANDOM);
             }
         }
-        return Stream.empty();
+        return code.initializersOf(access).stream()
+                .flatMap(Call::of)
+                .flatMap(DeterminismCheck::mistakesOf)
+                .map(mistake -> "uses " + name + ", which " + mistake);
+    }
+
+    /** Whether a static field is assigned only while it is null, and gets a value that depends on no argument and not on the state. */
+    private boolean isLazyConstant(FieldInsnNode assignment, Body body) {
+        Set<Integer> earlierVariables = new HashSet<>();
+        Set<AbstractInsnNode> passed = new HashSet<>();
+        for (AbstractInsnNode each = assignment; each != null; each = each.getPrevious()) {
+            passed.add(each);
+            if (each instanceof VarInsnNode variable && variable.getOpcode() >= Opcodes.ISTORE) {
+                earlierVariables.remove(variable.var);
+            } else if (each instanceof VarInsnNode variable
+                    && variable.getNext().getOpcode() != Opcodes.ARETURN) {
+                earlierVariables.add(variable.var);
+            } else if (each instanceof JumpInsnNode jump
+                    && jump.getOpcode() == (passed.contains(jump.label) ? Opcodes.IFNULL : Opcodes.IFNONNULL)
+                    && code.flow().topOfStack(jump, body, 1).stream()
+                            .flatMap(tested -> tested.insns.stream())
+                            .anyMatch(source -> source instanceof FieldInsnNode read
+                                    && read.owner.equals(assignment.owner)
+                                    && read.name.equals(assignment.name))) {
+                return earlierVariables.isEmpty();
+            }
+        }
+        return false;
     }
 
     /** A counter whose value the write does not use is a meter. */

@@ -19,8 +19,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.Handle;
 import org.objectweb.asm.Opcodes;
@@ -33,6 +35,8 @@ import org.objectweb.asm.tree.InvokeDynamicInsnNode;
 import org.objectweb.asm.tree.LineNumberNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
+import org.objectweb.asm.tree.TypeInsnNode;
+import org.objectweb.asm.tree.analysis.SourceValue;
 
 /**
  * The bytecode of a user's own classes, which are those whose package begins like that of the state, such as {@code com.acme}. Finds the
@@ -42,8 +46,23 @@ final class ProgramCode {
     private static final int MAJOR_VERSION_OFFSET = 6;
     private static final String VOUCHED = Type.getDescriptor(Deterministic.class);
 
+    /** The types of field whose value may keep a function that its initializer passes to a library, as a thread-local does. */
+    private static final Pattern KEEPS_FUNCTIONS = Pattern.compile(
+            "L(java/util/function/.*|java/lang/ThreadLocal|java/util/(Map|List|Comparator)|kotlin/Lazy|.*/Supplier);");
+
     /** A method with its code. */
     record Body(ClassNode owner, MethodNode method) {
+        // The generated methods of a record are slow in a JVM that has just started.
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Body body && method.equals(body.method);
+        }
+
+        @Override
+        public int hashCode() {
+            return method.hashCode();
+        }
+
         /** Returns the place of an instruction, as in a stack trace. */
         String placeOf(AbstractInsnNode instruction) {
             AbstractInsnNode each = instruction;
@@ -59,6 +78,25 @@ final class ProgramCode {
 
     /** A method that an instruction calls, or passes on as a lambda or method reference. */
     record Call(String owner, String name, String descriptor, boolean isVirtual) {
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Call call
+                    && owner.equals(call.owner)
+                    && name.equals(call.name)
+                    && descriptor.equals(call.descriptor)
+                    && isVirtual == call.isVirtual;
+        }
+
+        @Override
+        public int hashCode() {
+            return Objects.hash(owner, name, descriptor);
+        }
+
+        /** Whether an instruction can call a method, or use a field. */
+        static boolean isCallOrAccess(AbstractInsnNode instruction) {
+            return instruction.getOpcode() >= Opcodes.GETSTATIC && instruction.getOpcode() <= Opcodes.INVOKEDYNAMIC;
+        }
+
         static Stream<Call> of(AbstractInsnNode instruction) {
             if (instruction instanceof MethodInsnNode call) {
                 boolean isVirtual =
@@ -84,6 +122,11 @@ final class ProgramCode {
     private final String prefix;
     private final Map<String, Optional<ClassNode>> classes = new HashMap<>();
     private final Map<Map.Entry<Body, Integer>, Body> byMask = new HashMap<>();
+
+    private final Map<FieldNode, List<AbstractInsnNode>> initializers = new HashMap<>();
+    private final Map<String, Set<ClassNode>> supertypes = new HashMap<>();
+    private final Map<Set<Body>, Set<Body>> reachable = new HashMap<>();
+    private final DataFlow flow = new DataFlow();
 
     ProgramCode(Class<?> state) {
         this.state = state;
@@ -145,8 +188,16 @@ final class ProgramCode {
 
     /** Returns the user's classes and then interfaces in which a method of a class may be declared. */
     private Set<ClassNode> supertypes(String name) {
-        Set<ClassNode> found = new LinkedHashSet<>(superclasses(name));
-        List.copyOf(found).forEach(type -> type.interfaces.forEach(each -> found.addAll(supertypes(each))));
+        Set<ClassNode> found = supertypes.get(name);
+        if (found == null) {
+            found = new LinkedHashSet<>(superclasses(name));
+            for (ClassNode type : List.copyOf(found)) {
+                for (String each : type.interfaces) {
+                    found.addAll(supertypes(each));
+                }
+            }
+            supertypes.put(name, found);
+        }
         return found;
     }
 
@@ -168,12 +219,14 @@ final class ProgramCode {
     }
 
     private Optional<Body> resolve(String owner, String name, String descriptor) {
-        return supertypes(owner).stream()
-                .flatMap(type -> type.methods.stream().map(method -> new Body(type, method)))
-                .filter(body -> body.method.name.equals(name)
-                        && body.method.desc.equals(descriptor)
-                        && body.method.instructions.size() > 0)
-                .findFirst();
+        for (ClassNode type : supertypes(owner)) {
+            for (MethodNode method : type.methods) {
+                if (method.name.equals(name) && method.desc.equals(descriptor) && method.instructions.size() > 0) {
+                    return Optional.of(new Body(type, method));
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns the code that a call runs, if no subclass overrides it. */
@@ -183,14 +236,72 @@ final class ProgramCode {
 
     /** Returns the declaration of the field that an instruction uses; empty if it is a library's. */
     Optional<FieldNode> fieldOf(FieldInsnNode access) {
-        return supertypes(access.owner).stream()
-                .flatMap(type -> type.fields.stream())
-                .filter(field -> field.name.equals(access.name))
-                .findFirst();
+        for (ClassNode type : supertypes(access.owner)) {
+            for (FieldNode field : type.fields) {
+                if (field.name.equals(access.name)) {
+                    return Optional.of(field);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    DataFlow flow() {
+        return flow;
+    }
+
+    /** If an instruction reads a static or transient field, returns those that create the functions and objects in its initial value. */
+    List<AbstractInsnNode> initializersOf(AbstractInsnNode instruction) {
+        if (!(instruction instanceof FieldInsnNode access)
+                || (access.getOpcode() != Opcodes.GETSTATIC && access.getOpcode() != Opcodes.GETFIELD)
+                || !access.desc.startsWith("L")) {
+            return List.of();
+        }
+        return fieldOf(access)
+                .filter(field -> (field.access & (Opcodes.ACC_STATIC | Opcodes.ACC_TRANSIENT)) != 0)
+                .map(field -> initializers.computeIfAbsent(field, any -> findInitializers(access.owner, field)))
+                .orElse(List.of());
+    }
+
+    private List<AbstractInsnNode> findInitializers(String owner, FieldNode field) {
+        Set<AbstractInsnNode> sources = new LinkedHashSet<>();
+        for (ClassNode type : supertypes(owner)) {
+            for (MethodNode method : type.fields.contains(field) ? type.methods : List.<MethodNode>of()) {
+                for (AbstractInsnNode each :
+                        method.name.startsWith("<") ? method.instructions : List.<AbstractInsnNode>of()) {
+                    if (each instanceof FieldInsnNode put
+                            && (put.getOpcode() == Opcodes.PUTSTATIC || put.getOpcode() == Opcodes.PUTFIELD)
+                            && put.name.equals(field.name)) {
+                        Body body = new Body(type, method);
+                        addSources(
+                                flow.topOfStack(put, body, 1),
+                                body,
+                                KEEPS_FUNCTIONS.matcher(field.desc).matches(),
+                                sources);
+                    }
+                }
+            }
+        }
+        sources.removeIf(each -> !(each instanceof InvokeDynamicInsnNode || each.getOpcode() == Opcodes.NEW));
+        return List.copyOf(sources);
+    }
+
+    private void addSources(List<SourceValue> values, Body body, boolean followsCalls, Set<AbstractInsnNode> sources) {
+        for (SourceValue value : values) {
+            for (AbstractInsnNode source : value.insns) {
+                if (sources.add(source) && followsCalls && source instanceof MethodInsnNode call) {
+                    addSources(flow.operandsOf(call, body), body, true, sources);
+                }
+            }
+        }
     }
 
     /** Returns the methods that some methods can reach, including these. A {@link Deterministic} method ends the search. */
     Set<Body> reachableFrom(Collection<Body> roots) {
+        return roots.isEmpty() ? Set.of() : reachable.computeIfAbsent(new LinkedHashSet<>(roots), this::search);
+    }
+
+    private Set<Body> search(Set<Body> roots) {
         Search search = new Search();
         search.addInstance(Type.getInternalName(state));
         roots.forEach(search::add);
@@ -235,16 +346,28 @@ final class ProgramCode {
         }
 
         private void dispatch(Call call, String instance) {
-            if (supertypes(instance).stream()
-                    .anyMatch(type -> type.name.equals(call.owner) || type.interfaces.contains(call.owner))) {
-                resolve(instance, call.name, call.descriptor).ifPresent(this::add);
+            for (ClassNode type : supertypes(instance)) {
+                if (type.name.equals(call.owner) || type.interfaces.contains(call.owner)) {
+                    resolve(instance, call.name, call.descriptor).ifPresent(this::add);
+                    return;
+                }
             }
         }
 
         void run() {
             for (Body body = unread.poll(); body != null; body = unread.poll()) {
-                body.method.instructions.forEach(instruction ->
-                        Call.of(instruction).forEach(call -> follow(call, KotlinDefaultArguments.maskOf(instruction))));
+                for (AbstractInsnNode instruction : body.method.instructions) {
+                    if (!Call.isCallOrAccess(instruction)) {
+                        continue;
+                    }
+                    Call.of(instruction).forEach(call -> follow(call, KotlinDefaultArguments.maskOf(instruction)));
+                    for (AbstractInsnNode initializer : initializersOf(instruction)) {
+                        if (initializer instanceof TypeInsnNode created) {
+                            addInstance(created.desc);
+                        }
+                        Call.of(initializer).forEach(call -> follow(call, OptionalInt.empty()));
+                    }
+                }
             }
         }
 

@@ -35,10 +35,11 @@ final class UnsavedFieldCheck {
 
     private final ProgramCode code;
     private final Class<?> state;
-    private final DataFlow flow = new DataFlow();
+    private final DataFlow flow;
 
     UnsavedFieldCheck(ProgramCode code, Class<?> state) {
         this.code = code;
+        flow = code.flow();
         this.state = state;
     }
 
