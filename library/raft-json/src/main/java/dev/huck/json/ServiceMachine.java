@@ -232,6 +232,13 @@ abstract class ServiceMachine
     }
 
     @Override
+    public final boolean isChecksumComplete() {
+        return executor.tables() != null
+                || implementation instanceof ComparableStore
+                || !(implementation instanceof Snapshottable || implementation instanceof DiskState);
+    }
+
+    @Override
     public final Optional<String> earlyUse() {
         long events = executor.droppedEvents();
         return events > 0

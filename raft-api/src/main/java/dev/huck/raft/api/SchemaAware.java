@@ -162,6 +162,15 @@ public interface SchemaAware {
     }
 
     /**
+     * Says whether {@link Machine#comparableState} covers all data. If it does not, no checksum counts for {@link #codeFingerprint}.
+     *
+     * @return true by default
+     */
+    default boolean isChecksumComplete() {
+        return true;
+    }
+
+    /**
      * Says what writes have stored or emitted for a version that is not in use, and what is therefore dropped. Called on the state
      * machine's thread.
      *

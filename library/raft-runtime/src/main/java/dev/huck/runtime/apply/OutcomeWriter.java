@@ -49,6 +49,7 @@ final class OutcomeWriter {
     private @Nullable ProgramFile unsavedProgram;
 
     private boolean isCodeChanged;
+    private boolean isChecksumComplete;
     private EventThread.@Nullable Timer endOfPause;
     /** Whether the last write has failed. File thread only. */
     private boolean hasFailed;
@@ -80,6 +81,7 @@ final class OutcomeWriter {
                 ProgramFile earlier = ProgramFile.read(environment.disk());
                 unsavedProgram = own.equals(earlier) ? null : own;
                 isCodeChanged = earlier != null && own.isUnannouncedChangeOf(earlier);
+                isChecksumComplete = SchemaAware.of(machine).isChecksumComplete();
             }
             expectRecorded();
             tracker.startRecording();
@@ -89,7 +91,7 @@ final class OutcomeWriter {
     private void expectRecorded() throws IOException {
         tracker.expect(List.of(file.read()), "the files " + OutcomeFile.NAME + "* in this replica's directory");
         if (isCodeChanged) {
-            tracker.requireChecksums();
+            tracker.requireChecksums(isChecksumComplete);
         }
     }
 

@@ -26,6 +26,7 @@ final class ExpectedOutcomes {
     private long index;
     private int acceptedSteps;
     private boolean requiresChecksums;
+    private boolean areChecksumsComplete;
     /** It is thrown at the end of the replay, because a different result says more. */
     private @Nullable IncompatibleProgramException uncoveredStep;
 
@@ -54,7 +55,8 @@ final class ExpectedOutcomes {
         return last;
     }
 
-    void requireChecksums() {
+    void requireChecksums(boolean areComplete) {
+        areChecksumsComplete = areComplete;
         requiresChecksums = true;
     }
 
@@ -110,7 +112,7 @@ final class ExpectedOutcomes {
                     ? IncompatibleProgramException.outcomeChanged(command, index, ordinal, error, files)
                     : IncompatibleProgramException.resultChanged(command, index, ordinal, files);
         }
-        if (requiresChecksums && uncoveredStep == null && index > stateIndex()) {
+        if (requiresChecksums && uncoveredStep == null && (index > stateIndex() || !areChecksumsComplete)) {
             uncoveredStep = IncompatibleProgramException.codeChanged(command, index, ordinal, files);
         }
     }

@@ -57,8 +57,8 @@ public final class OutcomeTracker {
     }
 
     /** Makes the replay refuse the expected steps that no checksum covers, because the program's code has changed. */
-    public void requireChecksums() {
-        Objects.requireNonNull(earlier).requireChecksums();
+    public void requireChecksums(boolean areComplete) {
+        Objects.requireNonNull(earlier).requireChecksums(areComplete);
     }
 
     /** Records the outcomes of all entries after the expected ones, for {@link #drain}. */
