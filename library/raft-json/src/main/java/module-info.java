@@ -14,6 +14,7 @@ module dev.huck.json {
     requires org.objectweb.asm.tree;
     requires org.objectweb.asm.tree.analysis;
     requires org.slf4j;
+    requires static java.sql;
     requires static kotlin.reflect;
     requires static kotlin.stdlib;
     requires static kotlinx.coroutines.core;

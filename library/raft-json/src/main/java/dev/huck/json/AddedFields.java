@@ -5,12 +5,20 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.huck.raft.api.Since;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class AddedFields {
+    private static final int SEARCHED_OBJECTS_PER_CALL = 250;
+
     private final JsonMapper json;
     private final Object state;
     private final InitialValues ofState;
@@ -38,6 +48,11 @@ final class AddedFields {
     private final Set<Field> versioned;
 
     private Set<Field> pending = Set.of();
+    /** The pending fields, and those through which the state reaches them. */
+    private List<Field> leadingToPending = List.of();
+
+    private Optional<String> filled = Optional.empty();
+    private int callsUntilSearch;
     private int version = Integer.MAX_VALUE;
     private String recordedSchema = "";
 
@@ -57,6 +72,20 @@ final class AddedFields {
                         .collect(Collectors.toSet());
     }
 
+    private AddedFields(AddedFields original) {
+        json = original.json;
+        state = original.state;
+        ofState = original.ofState;
+        versioned = original.versioned;
+        pending = original.pending;
+        version = original.version;
+    }
+
+    /** Returns a copy with which another thread can write objects other than the state, as they are written now. */
+    AddedFields copy() {
+        return new AddedFields(this);
+    }
+
     /** Returns a value that changes whenever {@link #isPending} changes. */
     Object pendingKey() {
         return List.of(version, pending);
@@ -67,7 +96,21 @@ final class AddedFields {
             version = inUse;
             recordedSchema = recorded;
             pending = findPending();
+            leadingToPending = pending.isEmpty() ? List.of() : findLeadingToPending();
+            filled = Optional.empty();
+            callsUntilSearch = 0;
         }
+    }
+
+    private List<Field> findLeadingToPending() {
+        SortedMap<String, Field> all = StateFieldTypes.of(state.getClass()).fields();
+        return all.entrySet().stream()
+                .filter(field -> all.subMap(field.getKey(), field.getKey() + Character.MAX_VALUE).values().stream()
+                        .anyMatch(pending::contains))
+                .map(Map.Entry::getValue)
+                .distinct()
+                .filter(ObjectGraph::makeAccessible)
+                .toList();
     }
 
     private Set<Field> findPending() {
@@ -103,14 +146,65 @@ final class AddedFields {
         return added instanceof Class<?> ? SinceModule.since(added) > version : pending.contains(added);
     }
 
-    /** Returns the name of a pending field of the state's own class that has lost its initial value. */
+    /**
+     * Returns the name of a pending field that has lost its initial value in some object. The node asks after each batch, so a large
+     * state is searched only at every so many calls.
+     */
     Optional<String> filledPendingField() {
-        return pending.isEmpty()
-                ? Optional.empty()
-                : ofState.firstChanged(json, state, pending::contains).map(Field::getName);
+        if (!pending.isEmpty() && --callsUntilSearch < 0) {
+            Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+            filled = findFilled(seen);
+            callsUntilSearch = seen.size() / SEARCHED_OBJECTS_PER_CALL;
+        }
+        return filled;
     }
 
-    @SuppressWarnings("ReferenceEquality")
+    private Optional<String> findFilled(Set<Object> seen) {
+        Deque<Object> open = new ArrayDeque<>(List.of(state));
+        for (Object next = open.poll(); next != null; next = open.poll()) {
+            if (!seen.add(next)) {
+                continue;
+            }
+            contentOf(next)
+                    .filter(each -> each != null && !(each instanceof String || each instanceof Number))
+                    .forEach(open::add);
+            for (Field field : leadingToPending) {
+                if (field.getDeclaringClass().isInstance(next)) {
+                    Object value = ObjectGraph.read(field, next);
+                    if (pending.contains(field) && isFilled(next, field, value)) {
+                        boolean isOwn = field.getDeclaringClass().isInstance(state);
+                        return Optional.of(
+                                (isOwn ? "" : field.getDeclaringClass().getSimpleName() + ".") + field.getName());
+                    } else if (value != null && !pending.contains(field)) {
+                        open.add(value);
+                    }
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Stream<?> contentOf(Object value) {
+        if (value instanceof Map<?, ?> map) {
+            return Stream.concat(map.keySet().stream(), map.values().stream());
+        } else if (value instanceof Collection<?> elements) {
+            return elements.stream();
+        } else if (value instanceof Object[] elements) {
+            return Arrays.stream(elements);
+        } else if (value instanceof AtomicReference<?> reference) {
+            return Stream.ofNullable(reference.get());
+        }
+        return value instanceof Optional<?> optional ? optional.stream() : Stream.empty();
+    }
+
+    private boolean isFilled(Object owner, Field field, @Nullable Object value) {
+        try {
+            return !isInitial(owner, field, value);
+        } catch (JsonProcessingException e) {
+            return true; // The initial value could be written.
+        }
+    }
+
     boolean isSaved(Object owner, Field field, @Nullable Object value) throws JsonProcessingException {
         if (isPending(field)) {
             return false;
@@ -118,13 +212,18 @@ final class AddedFields {
         if (versioned.contains(field) && SinceModule.since(field) <= version && !SinceModule.isUnused(field, value)) {
             return true;
         }
+        return !isInitial(owner, field, value);
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private boolean isInitial(Object owner, Field field, @Nullable Object value) throws JsonProcessingException {
         KotlinConstructor primary = owner == state ? null : KotlinClassModule.FOR_STATE.constructorOf(owner.getClass());
         if (primary != null && primary.hasDefault(field)) {
-            return !primary.isDefault(owner, field);
+            return primary.isDefault(owner, field);
         }
         InitialValues initial = owner == state
                 ? ofState
                 : ofClasses.computeIfAbsent(owner.getClass(), type -> InitialValues.ofClass(json, type));
-        return !initial.isInitial(json, field, value);
+        return initial.isInitial(json, field, value);
     }
 }

@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * @param comparator the name of a comparator of the JDK, or else the comparator's class; null for the natural order
  */
 record CollectionKind(String name, @Nullable String comparator) {
+    static final String NO_LIFO_VIEW =
+            "a queue of Collections.asLifoQueue would change its order: use a Deque, with push and pop";
+
     private static final String ACCESS_ORDERED = "AccessOrderedMap";
 
     private static final List<Class<?>> SORTED = List.of(
@@ -83,6 +86,10 @@ record CollectionKind(String name, @Nullable String comparator) {
         }
         Comparator<?> comparator = comparatorOf(collection);
         return new CollectionKind(ofClass(collection.getClass()).name, comparator == null ? null : nameOf(comparator));
+    }
+
+    static boolean isLifoView(Object value) {
+        return value.getClass().getName().equals("java.util.Collections$AsLIFOQueue");
     }
 
     static boolean isSorted(Class<?> type) {

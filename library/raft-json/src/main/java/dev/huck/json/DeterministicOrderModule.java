@@ -110,7 +110,7 @@ final class DeterministicOrderModule extends SimpleModule {
         /** A checksum does not depend on the order. */
         private Object sorted(Object value, JsonGenerator out, SerializerProvider provider) throws IOException {
             return out instanceof HashingGenerator
-                            || (provider.getAttribute(HashOrder.class) != null && HashOrder.bucketsOf(value) != null)
+                            || (provider.getAttribute(HashOrder.class) != null && HashOrder.isPortable(value))
                     ? value
                     : DeterministicIterationOrder.sorted(out.getCodec(), provider, value, isForState);
         }

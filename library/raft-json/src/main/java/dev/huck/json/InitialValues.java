@@ -9,8 +9,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The values that the fields with {@link Since} of one class get from a snapshot that lacks them. */
@@ -62,20 +60,6 @@ final class InitialValues {
             return SinceModule.isUnused(field, value);
         }
         return initial.size() == size(value) && Objects.equals(initial.description(), describe(json, value));
-    }
-
-    /** Returns one of an object's chosen fields that has another value than at first. */
-    Optional<Field> firstChanged(JsonMapper json, Object owner, Predicate<Field> isChosen) {
-        try {
-            for (Field field : byField.keySet()) {
-                if (isChosen.test(field) && field.trySetAccessible() && !isInitial(json, field, field.get(owner))) {
-                    return Optional.of(field);
-                }
-            }
-            return Optional.empty();
-        } catch (IllegalAccessException | JsonProcessingException e) {
-            return Optional.empty(); // The next snapshot reports that.
-        }
     }
 
     private static int size(@Nullable Object value) {

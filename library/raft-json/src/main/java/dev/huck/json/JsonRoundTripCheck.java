@@ -1,19 +1,27 @@
 package dev.huck.json;
 
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.deser.AbstractDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
+import com.fasterxml.jackson.databind.deser.ValueInstantiator;
+import com.fasterxml.jackson.databind.deser.std.CollectionDeserializer;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
+import com.fasterxml.jackson.databind.deser.std.MapDeserializer;
+import com.fasterxml.jackson.databind.deser.std.StringCollectionDeserializer;
 import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.Serializable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,8 +29,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a state written as JSON can be read back. This class checks the declared types, before the first
@@ -77,6 +87,10 @@ final class JsonRoundTripCheck {
             if (value instanceof ConcurrentMap || value instanceof ConcurrentHashMap.KeySetView) {
                 checkOrder(value.getClass(), name);
             }
+            if (value != null && CollectionKind.isLifoView(value)) {
+                throw notReadable(name, CollectionKind.NO_LIFO_VIEW);
+            }
+            check.checkExact(field.getValue(), name);
             // In the state's own fields, HashMap and HashSet are replaced by their linked subclasses.
             if (type.getRawClass() == HashMap.class || type.getRawClass() == HashSet.class) {
                 check.check(type.getContentType(), name);
@@ -135,8 +149,57 @@ final class JsonRoundTripCheck {
 
     private void checkFields(JavaType owner) throws JsonMappingException {
         for (Map.Entry<String, AnnotatedMember> field : fields(json, owner).entrySet()) {
+            checkExact(field.getValue(), name(owner, field.getKey()));
             check(field.getValue().getType(), name(owner, field.getKey()));
         }
+    }
+
+    /** Refuses the types that Jackson writes without complaint, but reads in part or not at all. */
+    private void checkExact(AnnotatedMember field, String name) throws JsonMappingException {
+        if (field.hasAnnotation(JsonDeserialize.class) || field.hasAnnotation(JsonTypeInfo.class)) {
+            return;
+        }
+        Set<JavaType> levels = new HashSet<>();
+        for (JavaType type = field.getType(); type != null && levels.add(type); type = type.getContentType()) {
+            String problem = problemOf(type, findReader(type, name));
+            if (problem != null) {
+                throw notReadable(name, problem);
+            }
+        }
+    }
+
+    private static @Nullable String problemOf(JavaType type, JsonDeserializer<?> wrapped) {
+        JsonDeserializer<?> reader = unwrap(wrapped);
+        Class<?> raw = type.getRawClass();
+        if (type.getKeyType() != null && type.getKeyType().isJavaLangObject()) {
+            return "its keys would become texts: declare their class, not Object";
+        } else if (raw.getName().equals("javax.xml.datatype.XMLGregorianCalendar")) {
+            return StateErrors.unsupported(raw);
+        } else if (reader instanceof BeanDeserializerBase bean
+                && bean.getValueInstantiator().canCreateUsingDefault()) {
+            return hidesItsData(raw) ? StateErrors.unsupported(raw) : null;
+        }
+        boolean needsConstructor = reader instanceof MapDeserializer
+                || reader instanceof StringCollectionDeserializer
+                || (reader instanceof CollectionDeserializer && raw != ArrayBlockingQueue.class);
+        return needsConstructor
+                        && !((ValueInstantiator.Gettable) reader)
+                                .getValueInstantiator()
+                                .canInstantiate()
+                ? raw.getSimpleName() + " has no constructor without parameters: declare a List, a Set, a Map,"
+                        + " or a class of collection that has one"
+                : null;
+    }
+
+    /** A class with its own form for Java serialization keeps data in its transient fields, as Guava's multimaps do. */
+    private static boolean hidesItsData(Class<?> type) {
+        if (ObjectTraits.isFromJdk(type)) {
+            return Arrays.stream(type.getFields()).allMatch(field -> Modifier.isStatic(field.getModifiers()));
+        }
+        return Serializable.class.isAssignableFrom(type)
+                && Arrays.stream(type.getDeclaredMethods())
+                        .anyMatch(method -> method.getName().equals("writeObject"))
+                && TableFields.instanceFields(type).anyMatch(field -> Modifier.isTransient(field.getModifiers()));
     }
 
     private void check(JavaType type, String field) throws JsonMappingException {

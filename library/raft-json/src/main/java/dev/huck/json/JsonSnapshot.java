@@ -4,13 +4,16 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.huck.raft.api.Snapshot;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.SequenceInputStream;
 import java.lang.ref.SoftReference;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
@@ -18,7 +21,8 @@ import java.util.Map;
 final class JsonSnapshot implements Snapshot {
     private final JsonMapper json;
     private final Class<?> stateClass;
-    private final LargeCollections large = new LargeCollections();
+    private final ObjectWriter laterWriter;
+    private LargeCollections large = new LargeCollections(true);
     /** The JVM gives these up before it runs out of memory, which could strike any thread and end the node. */
     private final SoftReference<List<byte[]>> chunks = new SoftReference<>(new ArrayList<>());
 
@@ -31,10 +35,18 @@ final class JsonSnapshot implements Snapshot {
             throws IOException {
         this.json = json;
         stateClass = state.getClass();
+        laterWriter = writer.getAttributes().getAttribute(AddedFields.class) instanceof AddedFields added
+                ? writer.withAttribute(AddedFields.class, added.copy())
+                : writer;
         Map<String, RestoreHint> hints;
         try {
             ObjectWriter shortening = writer.withAttribute(LargeCollections.class, large);
             ObjectIndex written = ObjectIndex.write(shortening, state, stateClass);
+            if (!large.isSeparateFrom(written)) {
+                large = new LargeCollections(false);
+                shortening = writer.withAttribute(LargeCollections.class, large);
+                written = ObjectIndex.write(shortening, state, stateClass);
+            }
             if (large.isEmpty()) {
                 chunks().add(written.json());
             } else {
@@ -75,7 +87,7 @@ final class JsonSnapshot implements Snapshot {
 
     @Override
     public void writeTo(DataOutput out) throws IOException {
-        large.check(json, stateClass);
+        checkLargeCollections();
         long length = chunks().stream().mapToLong(chunk -> chunk.length).sum();
         if (length > Integer.MAX_VALUE - Long.BYTES) {
             throw new IOException("the state has more than 2 GiB of JSON: make its largest field a Table");
@@ -88,10 +100,18 @@ final class JsonSnapshot implements Snapshot {
 
     /** Returns what {@link #writeTo} writes after the length. */
     byte[] toByteArray() throws IOException {
-        large.check(json, stateClass);
+        checkLargeCollections();
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         chunks().forEach(all::writeBytes);
         return all.toByteArray();
+    }
+
+    private void checkLargeCollections() throws IOException {
+        if (!large.isEmpty()) {
+            List<ByteArrayInputStream> parts =
+                    chunks().stream().map(ByteArrayInputStream::new).toList();
+            large.check(json, laterWriter, new SequenceInputStream(Collections.enumeration(parts)), stateClass);
+        }
     }
 
     private final class ChunkStream extends OutputStream {

@@ -20,6 +20,7 @@ import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import dev.huck.raft.api.StateChecksum;
 import java.io.IOException;
+import java.lang.reflect.Modifier;
 import java.util.Map;
 
 /**
@@ -56,7 +57,7 @@ final class JsonStateCodec {
     private final Object state;
     private final Form annotated;
 
-    /** The same as {@link #annotated}, unless that would lose a part of this state. */
+    /** The same as {@link #annotated}, unless that could lose a part of this state. */
     private final Form whole;
 
     private boolean isWhole;
@@ -92,7 +93,11 @@ final class JsonStateCodec {
         return StateFieldTypes.of(state).classes().stream()
                 .anyMatch(type -> ObjectTraits.isFromJdk(type)
                         ? ExactJdkModule.affects(type)
-                        : RestAnnotationFilter.affects(type));
+                        : RestAnnotationFilter.affects(type) || (type != state && mayHaveUnknownSubclasses(type)));
+    }
+
+    private static boolean mayHaveUnknownSubclasses(Class<?> type) {
+        return !Modifier.isFinal(type.getModifiers()) && !type.isSealed() && !type.isEnum();
     }
 
     /** A mapper, with what it has learned of the initial state. */

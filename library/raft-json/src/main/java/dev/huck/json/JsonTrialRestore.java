@@ -79,7 +79,7 @@ final class JsonTrialRestore {
             return;
         }
         CollectionViewDetector views =
-                new CollectionViewDetector(written.objects().values());
+                new CollectionViewDetector(written.objects().values(), trial.isWhole);
         for (Map.Entry<String, Object> object : written.objects().entrySet()) {
             String pointer = object.getKey();
             if (views.isViewOfState(object.getValue()) && !written.isInConstant(pointer, state.getClass())) {
@@ -96,7 +96,9 @@ final class JsonTrialRestore {
         for (Map.Entry<String, Object> object : written.objects().entrySet()) {
             String pointer = object.getKey();
             String why = null;
-            if (ranges.isSharedSubList(object.getValue())) {
+            if (trial.isWhole && CollectionKind.isLifoView(object.getValue())) {
+                why = CollectionKind.NO_LIFO_VIEW;
+            } else if (ranges.isSharedSubList(object.getValue())) {
                 why = "a subList that may be a view of another list would become a copy: keep"
                         + " new ArrayList<>(list.subList(from, to)), or create the view where it is used";
             } else if (ranges.isSortedView(object.getValue())

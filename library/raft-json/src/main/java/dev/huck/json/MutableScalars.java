@@ -1,6 +1,7 @@
 package dev.huck.json;
 
 import java.nio.ByteBuffer;
+import java.sql.Timestamp;
 import java.util.Calendar;
 import java.util.Date;
 import java.util.List;
@@ -47,11 +48,9 @@ final class MutableScalars {
             return () -> text.replace(0, text.length(), value);
         } else if (scalar instanceof Date date) {
             long millis = date.getTime();
-            return () -> {
-                if (date.getTime() != millis) { // A Timestamp would lose its nanoseconds.
-                    date.setTime(millis);
-                }
-            };
+            return date.getClass().getName().equals("java.sql.Timestamp")
+                    ? Timestamps.save(date)
+                    : () -> date.setTime(millis);
         } else if (scalar instanceof Calendar calendar) {
             long millis = calendar.getTimeInMillis();
             TimeZone zone = calendar.getTimeZone();
@@ -61,6 +60,19 @@ final class MutableScalars {
             };
         }
         return save((ByteBuffer) scalar);
+    }
+
+    /** This class is loaded only if the runtime has the module {@code java.sql}. */
+    private static final class Timestamps {
+        static Runnable save(Object scalar) {
+            Timestamp time = (Timestamp) scalar;
+            long millis = time.getTime();
+            int nanos = time.getNanos();
+            return () -> {
+                time.setTime(millis);
+                time.setNanos(nanos);
+            };
+        }
     }
 
     private static Runnable save(ByteBuffer buffer) {

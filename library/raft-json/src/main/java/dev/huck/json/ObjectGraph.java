@@ -97,12 +97,21 @@ final class ObjectGraph {
     }
 
     /** Uses Jackson's access, because a user's module is open only to Jackson. Snapshots skip the same closed fields. */
-    private static boolean makeAccessible(Field field) {
+    static boolean makeAccessible(Field field) {
         try {
             ClassUtil.checkAndFixAccess(field, true);
             return true;
         } catch (IllegalArgumentException | InaccessibleObjectException closed) {
             return false;
+        }
+    }
+
+    /** Reads a field that has been {@linkplain #makeAccessible made accessible}. */
+    static @Nullable Object read(Field field, Object owner) {
+        try {
+            return field.get(owner);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
         }
     }
 
@@ -221,7 +230,9 @@ final class ObjectGraph {
         /** A subclass may count what is added, so its own fields are reset after its content. */
         private void saveCollection(Collection<@Nullable Object> collection, Runnable resetOwnFields) {
             @Nullable Object[] elements = addAll(collection.toArray());
+            Runnable resetBuckets = HashBuckets.save(collection);
             collectionResets.push(() -> {
+                resetBuckets.run();
                 resetOwnFields.run();
                 if (!ObjectTraits.isReadOnly(collection.getClass()) && !areSame(collection.toArray(), elements)) {
                     refill(collection, elements);
@@ -233,7 +244,9 @@ final class ObjectGraph {
         private void saveMap(Map<@Nullable Object, @Nullable Object> map, Runnable resetOwnFields) {
             @Nullable Object[] keys = addAll(map.keySet().toArray());
             @Nullable Object[] values = addAll(map.values().toArray());
+            Runnable resetBuckets = HashBuckets.save(map);
             collectionResets.push(() -> {
+                resetBuckets.run();
                 resetOwnFields.run();
                 if (!ObjectTraits.isReadOnly(map.getClass())) {
                     refill(map, keys, values);

@@ -1,6 +1,11 @@
 package dev.huck.json;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIdentityInfo;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonManagedReference;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonStreamContext;
@@ -108,21 +113,23 @@ record ObjectIndex(byte[] json, Map<String, Object> objects) {
             implements ContextualSerializer, ResolvableSerializer {
         private final JsonSerializer<Object> serializer;
         private final boolean writesNumbers;
-        /** The type of a collection whose elements are immutable; otherwise null. */
-        private final @Nullable JavaType immutableContainer;
+        /** The type of a collection that a trial may get shortened; otherwise null. */
+        private final @Nullable JavaType container;
+
+        private final boolean hasImmutableElements;
 
         IndexingSerializer(JsonSerializer<?> serializer, boolean writesNumbers) {
             this(serializer, writesNumbers, null);
         }
 
         static IndexingSerializer ofContainer(JsonSerializer<?> serializer, JavaType type) {
-            return new IndexingSerializer(serializer, false, LargeCollections.hasImmutableElements(type) ? type : null);
+            return new IndexingSerializer(serializer, false, LargeCollections.isContainer(type) ? type : null);
         }
 
         @SuppressWarnings("unchecked") // the serializer only receives values of the type that Jackson selected it for
-        private IndexingSerializer(
-                JsonSerializer<?> serializer, boolean writesNumbers, @Nullable JavaType immutableContainer) {
-            this.immutableContainer = immutableContainer;
+        private IndexingSerializer(JsonSerializer<?> serializer, boolean writesNumbers, @Nullable JavaType container) {
+            this.container = container;
+            hasImmutableElements = container != null && LargeCollections.hasImmutableElements(container);
             this.writesNumbers = writesNumbers;
             this.serializer = (JsonSerializer<Object>) serializer;
         }
@@ -132,7 +139,7 @@ record ObjectIndex(byte[] json, Map<String, Object> objects) {
             add(value, out, provider);
             serializer.serialize(
                     provider.getAttribute(LargeCollections.class) instanceof LargeCollections large
-                            ? large.shorten(value, immutableContainer, () -> pointer(out))
+                            ? large.shorten(value, container, hasImmutableElements, () -> pointer(out))
                             : value,
                     out,
                     provider);
@@ -164,13 +171,20 @@ record ObjectIndex(byte[] json, Map<String, Object> objects) {
             JsonSerializer<?> contextual = provider.handleSecondaryContextualization(serializer, property);
             return writesNumbers && (property == null || !holdsAnyNumber(property.getType()))
                     ? contextual
-                    : new IndexingSerializer(
-                            contextual, writesNumbers, hasOwnFormat(property) ? null : immutableContainer);
+                    : new IndexingSerializer(contextual, writesNumbers, hasOwnFormat(property) ? null : container);
         }
 
         private static boolean hasOwnFormat(@Nullable BeanProperty property) {
             return property != null
-                    && Stream.of(JsonSerialize.class, JsonDeserialize.class, JsonFormat.class)
+                    && Stream.of(
+                                    JsonSerialize.class,
+                                    JsonDeserialize.class,
+                                    JsonFormat.class,
+                                    JsonTypeInfo.class,
+                                    JsonIdentityInfo.class,
+                                    JsonInclude.class,
+                                    JsonIgnoreProperties.class,
+                                    JsonManagedReference.class)
                             .anyMatch(annotation -> property.getAnnotation(annotation) != null);
         }
 

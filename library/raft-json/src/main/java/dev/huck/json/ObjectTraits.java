@@ -20,6 +20,13 @@ final class ObjectTraits {
     private static final Pattern READ_ONLY = Pattern.compile("Immutable|Unmodifiable|Collections\\$(Empty|Singleton)"
             + "|^kotlin\\.(collections\\.(Empty|builders\\.)|enums\\.)");
 
+    private static final ClassValue<Boolean> IS_READ_ONLY = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return READ_ONLY.matcher(type.getName()).find();
+        }
+    };
+
     private static final ClassValue<Boolean> HAS_IDENTITY = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
@@ -100,7 +107,7 @@ final class ObjectTraits {
     }
 
     static boolean isReadOnly(Class<?> collection) {
-        return READ_ONLY.matcher(collection.getName()).find();
+        return IS_READ_ONLY.get(collection);
     }
 
     static boolean isFromJdk(Class<?> type) {

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 final class RestoreContext {
     final Map<String, RestoreHint> hints;
     final JsonRestoreCollectionPreserver initialCollections;
-    /** Whether the state of a trial was written with {@link HashOrder}. */
-    final boolean keepsHashOrder;
+    /** Whether the state of a trial is saved with the hints of {@link JsonStateCodec#WHOLE_PROTOCOL}. */
+    final boolean isWhole;
 
     private final @Nullable ObjectIndex originals;
     private final IdentityHashMap<Object, String> firstPointers = new IdentityHashMap<>();
@@ -30,8 +30,8 @@ final class RestoreContext {
             Map<String, RestoreHint> hints,
             JsonRestoreCollectionPreserver initialCollections,
             @Nullable ObjectIndex originals,
-            boolean keepsHashOrder) {
-        this.keepsHashOrder = keepsHashOrder;
+            boolean isWhole) {
+        this.isWhole = isWhole;
         this.hints = hints;
         this.initialCollections = initialCollections;
         this.originals = originals;
@@ -41,9 +41,8 @@ final class RestoreContext {
         return new RestoreContext(hints, initialCollections, null, false);
     }
 
-    static RestoreContext trial(
-            ObjectIndex state, JsonRestoreCollectionPreserver initialCollections, boolean keepsHashOrder) {
-        return new RestoreContext(new TreeMap<>(), initialCollections, state, keepsHashOrder);
+    static RestoreContext trial(ObjectIndex state, JsonRestoreCollectionPreserver initialCollections, boolean isWhole) {
+        return new RestoreContext(new TreeMap<>(), initialCollections, state, isWhole);
     }
 
     boolean isTrial() {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param collection the {@linkplain CollectionKind#name name} of a collection's kind, or {@link #FROM_CONSTRUCTOR}
  * @param comparator the {@linkplain CollectionKind#comparator name} of a collection's comparator
  * @param buckets the {@linkplain HashOrder#bucketsOf buckets} of a hash collection that is written in its own order
+ * @param limit what a collection {@linkplain CollectionLimit refuses to take}
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record RestoreHint(
@@ -19,13 +20,14 @@ record RestoreHint(
         @Nullable String subclass,
         @Nullable String collection,
         @Nullable String comparator,
-        @Nullable Integer buckets) {
+        @Nullable Integer buckets,
+        @Nullable CollectionLimit limit) {
     private RestoreHint(
             @Nullable String sameAs,
             @Nullable String subclass,
             @Nullable String collection,
             @Nullable String comparator) {
-        this(sameAs, subclass, collection, comparator, null);
+        this(sameAs, subclass, collection, comparator, null, null);
     }
 
     static final RestoreHint NONE = new RestoreHint(null, null, null, null);
@@ -44,7 +46,11 @@ record RestoreHint(
     }
 
     static RestoreHint ofBuckets(int buckets) {
-        return new RestoreHint(null, null, null, null, buckets);
+        return new RestoreHint(null, null, null, null, buckets, null);
+    }
+
+    static RestoreHint of(CollectionLimit limit) {
+        return new RestoreHint(null, null, null, null, null, limit);
     }
 
     static RestoreHint of(CollectionKind kind) {

@@ -160,10 +160,8 @@ final class RestoreHintDeserializer extends DelegatingDeserializer {
         Object constructed = constructedCollection(in);
         Object original = restore.original(pointer);
         if (original != null && ObjectTraits.isCollection(original)) {
-            Integer buckets = restore.keepsHashOrder ? HashOrder.bucketsOf(original) : null;
-            RestoreHint needed = buckets != null
-                    ? RestoreHint.ofBuckets(buckets)
-                    : deriveHint(CollectionKind.of(original), initial, constructed);
+            RestoreHint exact = restore.isWhole ? deriveExactHint(original, initial) : null;
+            RestoreHint needed = exact != null ? exact : deriveHint(CollectionKind.of(original), initial, constructed);
             if (needed != null) {
                 restore.hints.put(pointer, needed);
             }
@@ -171,6 +169,9 @@ final class RestoreHintDeserializer extends DelegatingDeserializer {
         RestoreHint hint = restore.hint(pointer);
         if (hint.buckets() != null && acceptsHashCollection()) {
             return HashOrder.copy(readContent(in, context), hint.buckets());
+        }
+        if (hint.limit() != null && accepts(hint.limit())) {
+            return hint.limit().copy(readContent(in, context));
         }
         if (initial == null && restore.isSharedWithDroppedField(pointer) && !isKindKnown(hint, constructed)) {
             throw JsonMappingException.from(
@@ -195,6 +196,22 @@ final class RestoreHintDeserializer extends DelegatingDeserializer {
         }
         Object content = readContent(in, context);
         return CollectionKind.refill(target, content) ? target : content;
+    }
+
+    /** A collection that a field's initializer has created is refilled, and so keeps its limit without a hint. */
+    @SuppressWarnings("ReferenceEquality")
+    private @Nullable RestoreHint deriveExactHint(Object original, @Nullable Object initial) {
+        Integer buckets = HashOrder.bucketsOf(original);
+        if (buckets != null) {
+            return RestoreHint.ofBuckets(buckets);
+        }
+        CollectionLimit limit = original == initial ? null : CollectionLimit.of(original);
+        return limit != null && accepts(limit) ? RestoreHint.of(limit) : null;
+    }
+
+    private boolean accepts(CollectionLimit limit) {
+        JavaType declared = declaredType();
+        return limit.fits((declared == null ? type : declared).getRawClass());
     }
 
     /** A later program may declare a sorted or a linked class. Jackson's own type is linked even if the declared one is not. */

@@ -73,6 +73,9 @@ final class StateFieldTypes {
         if (++visited > MAX_PATHS || raw.isEnum() || raw == Index.class) {
             return;
         }
+        if (type.getKeyType() != null) {
+            classes.add(type.getKeyType().getRawClass());
+        }
         if (type.getKeyType() != null
                 && !ObjectTraits.isFromJdk(type.getKeyType().getRawClass())) {
             add(path + "[key]", type.getKeyType());

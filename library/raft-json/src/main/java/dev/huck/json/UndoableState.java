@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Undoes a write to a state in plain fields that has failed by accident. It resets the objects to a checkpoint, and repeats the writes
- * since then. Each node chooses its checkpoints by its own clock. That choice affects only the order of a hash collection that has grown
- * since the checkpoint, and writes must not depend on that order.
+ * since then. Each node chooses its checkpoints by its own clock. So a reset must be exact, also in the order of hash collections.
  */
 final class UndoableState {
     /** The writes between two checkpoints may take this many times as long as a checkpoint. That also limits the time of an undo. */

@@ -4,6 +4,8 @@ import static dev.huck.json.ServiceDriver.assertFails;
 import static dev.huck.json.ServiceDriver.bytesOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Command;
@@ -15,10 +17,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -128,6 +133,78 @@ class LargeStateTest {
         assertEquals(
                 before,
                 new ServiceDriver(Jobs.class, new State()).restore(snapshot).apply("describe"));
+    }
+
+    static class Customer {
+        long balance;
+        List<Note> notes = new ArrayList<>();
+
+        Customer() {
+            CREATED_JOBS.get()[0]++;
+        }
+    }
+
+    static final class Premium extends Customer {
+        long bonus;
+    }
+
+    static final class Customers {
+        final Map<Integer, Customer> byId = new TreeMap<>();
+        final List<Customer> waiting = new ArrayList<>();
+        List<Note> recent = new ArrayList<>();
+
+        Customer get(int id) {
+            return Objects.requireNonNull(byId.get(id));
+        }
+
+        void fill() {
+            for (int id = 0; id < 1000; id++) {
+                byId.put(id, new Customer());
+                get(id).balance = id;
+                get(id).notes.add(new Note("note " + id));
+            }
+        }
+    }
+
+    @Test
+    void commandsDoNotWaitWhileMutableObjectsAreReadBack() throws IOException {
+        Customers state = new Customers();
+        JsonStateCodec codec = new JsonStateCodec(state, 1);
+        state.fill();
+        long created = CREATED_JOBS.get()[0];
+        JsonSnapshot snapshot = codec.capture();
+        assertEquals(created, CREATED_JOBS.get()[0]);
+
+        state.get(700).balance = -1;
+        codec.restore(snapshot.toByteArray());
+        assertEquals(700, state.get(700).balance);
+
+        state.get(700).notes.add(new Note("!"));
+        assertFails(IOException.class, "Customers.byId", () -> codec.capture().toByteArray());
+    }
+
+    private static Customers restoredAfter(Consumer<Customers> change) throws IOException {
+        return ExactStateTest.restored(Customers::new, state -> {
+            state.fill();
+            change.accept(state);
+        });
+    }
+
+    @Test
+    void largeCollectionOfMutableObjectsKeepsItsStructure() throws IOException {
+        Customers copy = restoredAfter(state -> state.waiting.add(state.get(700)));
+        assertSame(copy.get(700), copy.waiting.get(0));
+        copy = restoredAfter(state -> state.waiting.addAll(state.byId.values()));
+        assertSame(copy.get(700), copy.waiting.get(700));
+        copy = restoredAfter(state -> state.get(700).notes = state.get(800).notes);
+        assertSame(copy.get(700).notes, copy.get(800).notes);
+        assertInstanceOf(
+                Premium.class,
+                restoredAfter(state -> state.byId.put(700, new Premium())).get(700));
+        assertFails(
+                IOException.class,
+                "Customers.recent",
+                () -> restoredAfter(state -> state.recent = Collections.unmodifiableList(state.get(700).notes)));
     }
 
     @Test

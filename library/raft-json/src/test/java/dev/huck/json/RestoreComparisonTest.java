@@ -297,7 +297,7 @@ class RestoreComparisonTest {
             assertFails(
                     HuckException.StartFailed.class,
                     () -> cluster.upgrade(machines(FillsEarly::new)),
-                    "another 'orders\\[0]\\.pieces'");
+                    "has filled the field Order.pieces");
         }
     }
 
