@@ -19,7 +19,12 @@ record MistakenBank(Mistake mistake, boolean hasTable, String text) {
         TRANSIENT_INDEX("payers.add(from);"),
         REST_ANNOTATION("mark = \"hash of \" + from;"),
         HASH_ORDER("mark = firstOfHashSet(from + to + amount);"),
-        CHANGING_READ("");
+        CHANGING_READ(""),
+        REST_FORMAT("last = last.plusSeconds(1); mark = last.toString();"),
+        COLLECTION_SUBCLASS("mark = \"\" + ++payers.volume;"),
+        SHADOWED_FIELD("mark = \"\" + tally.next();"),
+        FORGOTTEN_FIELD("mark = \"\" + ++issued;"),
+        NESTED_INDEX("index.payers.add(from);");
 
         private final String statement;
 
@@ -29,7 +34,7 @@ record MistakenBank(Mistake mistake, boolean hasTable, String text) {
     }
 
     private static final String FRAME = """
-            import com.fasterxml.jackson.annotation.JsonIgnore;
+            import com.fasterxml.jackson.annotation.*;
             import dev.huck.json.*;
             import dev.huck.raft.api.*;
             import java.util.*;
@@ -41,7 +46,7 @@ record MistakenBank(Mistake mistake, boolean hasTable, String text) {
 
                 record Receipt(int amount, %1$s String mark) {}
 
-                final class State implements Bank {
+                final class State implements Bank%6$s {
                     private static long counter;
                     private final Map<String, Long> balances = %2$s;
                     private final Map<Integer, Receipt> receipts = %2$s;
@@ -79,6 +84,21 @@ record MistakenBank(Mistake mistake, boolean hasTable, String text) {
                 return seen.iterator().next();
             }""";
 
+    private static final String SHADOWED = """
+            static class Base { private long total; long next() { return ++total; } }
+            static final class Tally extends Base { private long total; }
+            private final Tally tally = new Tally();""";
+
+    private static final String FORGETFUL_SNAPSHOT = """
+            private long issued;
+            public Snapshot snapshot() {
+                long size = balances.size() + receipts.size();
+                return out -> out.writeLong(size);
+            }
+            public void restore(java.io.DataInput in) throws java.io.IOException {
+                in.readLong();
+            }""";
+
     static MistakenBank with(Mistake mistake, boolean hasTable, Random random) {
         List<String> statements = new ArrayList<>(List.of(
                 "balances.merge(from, (long) -amount, Long::sum);", "balances.merge(to, (long) amount, Long::sum);"));
@@ -86,11 +106,22 @@ record MistakenBank(Mistake mistake, boolean hasTable, String text) {
         String members = switch (mistake) {
             case TRANSIENT_INDEX -> "private final transient List<String> payers = new ArrayList<>();";
             case HASH_ORDER -> HASH_SET;
+            case REST_FORMAT ->
+                "@JsonFormat(pattern = \"HH:mm\") private java.time.LocalTime last = java.time.LocalTime.NOON;";
+            case COLLECTION_SUBCLASS -> """
+                    static final class Payers extends ArrayList<String> { long volume; }
+                    private final Payers payers = new Payers();""";
+            case SHADOWED_FIELD -> SHADOWED;
+            case FORGOTTEN_FIELD -> FORGETFUL_SNAPSHOT;
+            case NESTED_INDEX -> """
+                    static final class PayerIndex { final List<String> payers = new ArrayList<>(); }
+                    private final transient PayerIndex index = new PayerIndex();""";
             default -> "";
         };
         String balance = switch (mistake) {
             case CHANGING_READ -> "balances.computeIfAbsent(account, any -> 0L)";
             case TRANSIENT_INDEX -> "payers.indexOf(account)";
+            case NESTED_INDEX -> "index.payers.indexOf(account)";
             default -> "balances.getOrDefault(account, 0L)";
         };
         return new MistakenBank(
@@ -101,14 +132,19 @@ record MistakenBank(Mistake mistake, boolean hasTable, String text) {
                                 hasTable ? "Table.create()" : "new TreeMap<>()",
                                 members,
                                 String.join("\n", statements),
-                                balance)
+                                balance,
+                                mistake == Mistake.FORGOTTEN_FIELD ? ", Snapshottable" : "")
                         .replace("final Map<", hasTable ? "final Table<" : "final Map<"));
     }
 
-    /** Returns what a refusal must name: the line of a call, or a field. */
+    /** Returns what a refusal must name: the line of a call, a field, or a read. */
     String place() {
         return switch (mistake) {
             case TRANSIENT_INDEX -> "payers";
+            case COLLECTION_SUBCLASS -> hasTable ? "payers" : "Payers.volume";
+            case SHADOWED_FIELD -> hasTable ? "tally" : "total";
+            case FORGOTTEN_FIELD -> hasTable ? "no Snapshottable" : "changes the field issued";
+            case NESTED_INDEX -> "the read 'balance a";
             case HASH_ORDER -> "seen";
             default -> "Bank.java:" + (text.lines().map(String::strip).toList().indexOf(mistake.statement) + 1) + ")";
         };
@@ -118,6 +154,7 @@ record MistakenBank(Mistake mistake, boolean hasTable, String text) {
     boolean mustBeRefused() {
         return switch (mistake) {
             case CLOCK, RANDOM_ID, STATIC_COUNTER, TRANSIENT_INDEX -> true;
+            case COLLECTION_SUBCLASS, SHADOWED_FIELD, FORGOTTEN_FIELD -> true;
             case HASH_ORDER -> hasTable;
             default -> false;
         };

@@ -47,7 +47,7 @@ class RandomMistakeTest {
 
     @ParameterizedTest
     @Tag("ci")
-    @ValueSource(ints = {0, 3, 8, 16, 18})
+    @ValueSource(ints = {0, 3, 8, 16, 18, 24, 28})
     void someMistakesLoseNothing(int seed) throws IOException {
         run(seed);
     }
@@ -86,6 +86,13 @@ class RandomMistakeTest {
             return;
         }
         try (TestCluster cluster = TestCluster.of(NODES, program).start()) {
+            if (bank.mistake() == Mistake.NESTED_INDEX) {
+                // The start can't see this mistake, so the test cluster must find it.
+                String failure = String.valueOf(assertThrows(AssertionError.class, () -> payAndRestart(cluster, random))
+                        .getMessage());
+                assertTrue(failure.contains(bank.place()), failure);
+                return;
+            }
             String expected = payAndRestart(cluster, random);
             call(cluster.node(random.nextInt(NODES)), "balance", "misspelt");
             call(cluster.node(random.nextInt(NODES)), "balance", "misspelt");
@@ -115,6 +122,7 @@ class RandomMistakeTest {
                 receipts.add(amount + mark.asString());
             }
             if (step % 8 == 6) {
+                cluster.send("balance", from).orThrow();
                 // The loss of the leader would leave the outcome of a write unknown.
                 int follower = (cluster.leader() + 1 + random.nextInt(NODES - 1)) % NODES;
                 if (random.nextBoolean()) {
