@@ -30,6 +30,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -316,7 +317,9 @@ class StateChoiceTest {
     @ParameterizedTest
     @ValueSource(strings = {"heap", "disk", "typed"})
     void differenceThatOnlyChecksumsShowEndsWithTheLeadersStateAndFewCopiesStay(String kind) throws Exception {
-        try (TestCluster cluster = TestCluster.of(2, () -> lottery(kind, 1)).start()) {
+        try (TestCluster cluster = TestCluster.of(2, () -> lottery(kind, 1))
+                .options(options -> options.compareInterval(Duration.ZERO))
+                .start()) {
             awaitOnlyAnswer(cluster, "0", 0, 1);
             int leader = cluster.leader();
             for (int round = 0; round < 4; round++) {
@@ -332,7 +335,9 @@ class StateChoiceTest {
 
     @Test
     void clusterRestoredFromACopyServesTheSupersededState() throws Exception {
-        try (TestCluster cluster = TestCluster.of(2, () -> new Lottery(1)).start()) {
+        try (TestCluster cluster = TestCluster.of(2, () -> new Lottery(1))
+                .options(options -> options.compareInterval(Duration.ZERO))
+                .start()) {
             awaitOnlyAnswer(cluster, "0", 0, 1);
             int follower = 1 - cluster.leader();
             cluster.send("drawsilently");
