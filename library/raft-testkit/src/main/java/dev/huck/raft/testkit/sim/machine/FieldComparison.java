@@ -89,7 +89,7 @@ final class FieldComparison {
     /** A queue instead of recursion, because a user's linked list may be long. */
     private final Deque<Pair> pending = new ArrayDeque<>();
 
-    private final Map<Object, Object> visited = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Object> visited = new IdentityHashMap<>();
     private final Map<Field, Difference> differences = new LinkedHashMap<>();
     private final Map<Class<?>, Boolean> ownClasses = new HashMap<>();
 
