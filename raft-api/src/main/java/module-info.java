@@ -28,6 +28,7 @@ module dev.huck.raft.api {
     uses dev.huck.raft.api.spi.LiveSetting;
     uses dev.huck.raft.api.spi.LogStoreProvider;
     uses dev.huck.raft.api.Client.ProxyFactory;
+    uses dev.huck.raft.api.spi.TableStoreProvider;
     uses dev.huck.raft.api.spi.TransportProvider;
     uses dev.huck.raft.api.spi.TransportSecurity.Factory;
 }

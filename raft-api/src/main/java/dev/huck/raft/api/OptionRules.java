@@ -51,6 +51,7 @@ final class OptionRules {
                 values.maxCommandBytes >= 1024 && values.maxCommandBytes <= 512 << 20,
                 "maxCommandBytes must be 1 KiB to 512 MiB");
         check(values.memoryBudgetBytes >= 1 << 20, "memoryBudgetBytes must be at least 1 MiB");
+        check(values.tableStoreMemoryBytes >= 16 << 20, "tableStoreMemoryBytes must be at least 16 MiB");
         check(values.maxConnections >= 1, "maxConnections must be at least 1");
         check(
                 values.sessionExpiry.compareTo(Duration.ZERO) > 0 && values.sessionExpiry.toDays() <= 3652,

@@ -46,6 +46,11 @@ final class OptionValues implements Cloneable {
     @Nullable
     String backend;
 
+    @Nullable
+    String tableStore;
+
+    long tableStoreMemoryBytes = 256L << 20;
+
     String engine = "";
     String transport = "";
     Durability durability = Durability.HIGH;

@@ -204,6 +204,21 @@ public final class Options {
     }
 
     /**
+     * Where this node keeps the tables of a typed service, with its timers, idempotency keys and feed. The nodes of a cluster may
+     * differ. A node that starts with another value than before moves its data.
+     *
+     * @return {@code heap}, or the name of a store on disk, such as {@code rocksdb}; default: where they are, and for a new node the heap
+     */
+    public Optional<String> tableStore() {
+        return Optional.ofNullable(values.tableStore);
+    }
+
+    /** @return the memory outside the heap for the caches and buffers of the {@link #tableStore}, for all groups together; default 256 MiB */
+    public long tableStoreMemoryBytes() {
+        return values.tableStoreMemoryBytes;
+    }
+
+    /**
      * @return the engine's name; default empty: the one already in the directory, else {@code raft}, else the only one
      */
     public String engine() {
@@ -977,6 +992,18 @@ public final class Options {
         /** Sets {@link Options#backend}. */
         public Builder backend(String value) {
             values.backend = value;
+            return this;
+        }
+
+        /** Sets {@link Options#tableStore}. */
+        public Builder tableStore(String value) {
+            values.tableStore = value;
+            return this;
+        }
+
+        /** Sets {@link Options#tableStoreMemoryBytes}. */
+        public Builder tableStoreMemoryBytes(long value) {
+            values.tableStoreMemoryBytes = value;
             return this;
         }
 

@@ -15,6 +15,7 @@ public final class ProviderLoader {
             "LogStoreProvider segment", "log-segment",
             "LogStoreProvider lmdb", "log-lmdb",
             "LogStoreProvider chronicle", "log-chronicle",
+            "TableStoreProvider rocksdb", "tables-rocksdb",
             "TransportProvider redcon", "transport-redcon");
 
     private static final Map<String, List<String>> DEFAULTS = Map.of(
