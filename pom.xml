@@ -31,6 +31,7 @@
     <module>apps/script-lua</module>
     <module>plugins/backup-s3</module>
     <module>library/raft-testkit</module>
+    <module>plugins/tables-rocksdb</module>
     <module>apps/huck-log</module>
     <module>plugins/service-http</module>
     <module>apps/clone-page</module>

@@ -93,6 +93,11 @@
       </dependency>
       <dependency>
         <groupId>dev.huck</groupId>
+        <artifactId>tables-rocksdb</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.huck</groupId>
         <artifactId>backup-s3</artifactId>
         <version>${project.version}</version>
       </dependency>

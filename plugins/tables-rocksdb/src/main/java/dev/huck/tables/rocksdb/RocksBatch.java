@@ -1,0 +1,74 @@
+package dev.huck.tables.rocksdb;
+
+import dev.huck.raft.api.spi.TableStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+
+/** Collects changes outside the heap. Only {@link #write} uses the database, so the other methods are safe after its close. */
+final class RocksBatch implements TableStore.Batch {
+    private final Path folder;
+    private final RocksTableStore store;
+    private final WriteBatch changes = new WriteBatch();
+    private boolean isFinished;
+
+    RocksBatch(Path folder, RocksTableStore store) {
+        this.folder = folder;
+        this.store = store;
+    }
+
+    @Override
+    public synchronized void put(byte[] key, byte[] value) throws IOException {
+        checkUnfinished();
+        try {
+            changes.put(key, value);
+        } catch (RocksDBException e) {
+            throw RocksErrors.translate(folder, e);
+        }
+    }
+
+    @Override
+    public synchronized void delete(byte[] key) throws IOException {
+        checkUnfinished();
+        try {
+            changes.delete(key);
+        } catch (RocksDBException e) {
+            throw RocksErrors.translate(folder, e);
+        }
+    }
+
+    @Override
+    public synchronized void deleteRange(byte[] from, byte[] to) throws IOException {
+        checkUnfinished();
+        // RocksDB would notice a reversed range only after it has logged the batch.
+        if (Arrays.compareUnsigned(from, to) >= 0) {
+            throw new IllegalArgumentException("deleteRange needs from < to");
+        }
+        try {
+            changes.deleteRange(from, to);
+        } catch (RocksDBException e) {
+            throw RocksErrors.translate(folder, e);
+        }
+    }
+
+    @Override
+    public synchronized void write(boolean isSynced) throws IOException {
+        checkUnfinished();
+        isFinished = true;
+        store.write(changes, isSynced);
+    }
+
+    private void checkUnfinished() throws IOException {
+        if (isFinished) {
+            throw new IOException("this batch is already written or closed");
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        isFinished = true;
+        changes.close();
+    }
+}
