@@ -17,9 +17,12 @@ module dev.huck.raft.testkit {
     exports dev.huck.raft.testkit.solo;
     exports dev.huck.raft.testkit.storm;
     exports dev.huck.raft.testkit.storm.program;
+    exports dev.huck.raft.testkit.table;
     exports dev.huck.raft.testkit.transport;
 
     opens dev.huck.raft.testkit.log to
+            org.junit.platform.commons;
+    opens dev.huck.raft.testkit.table to
             org.junit.platform.commons;
 
     uses dev.huck.raft.api.spi.LogStoreProvider;
