@@ -17,6 +17,9 @@
   <description>Keeps the tables of a typed service on disk, in RocksDB.</description>
 
   <properties>
+    <!-- target/app/lib holds the jars that HUCK_JARS adds to a program's own jars. -->
+    <huck.app.phase>package</huck.app.phase>
+    <huck.app.groups>org.rocksdb</huck.app.groups>
     <!-- Nothing is exported: the javadoc is for this module's developers. -->
     <huck.javadoc.packages>all</huck.javadoc.packages>
     <huck.javadoc.types>package</huck.javadoc.types>

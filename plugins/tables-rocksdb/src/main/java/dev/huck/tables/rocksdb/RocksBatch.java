@@ -3,7 +3,9 @@ package dev.huck.tables.rocksdb;
 import dev.huck.raft.api.spi.TableStore;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
@@ -12,6 +14,7 @@ final class RocksBatch implements TableStore.Batch {
     private final Path folder;
     private final RocksTableStore store;
     private final WriteBatch changes = new WriteBatch();
+    private final List<byte[]> putKeys = new ArrayList<>();
     private boolean isFinished;
 
     RocksBatch(Path folder, RocksTableStore store) {
@@ -22,8 +25,10 @@ final class RocksBatch implements TableStore.Batch {
     @Override
     public synchronized void put(byte[] key, byte[] value) throws IOException {
         checkUnfinished();
+        SyncMarker.checkKey(key);
         try {
             changes.put(key, value);
+            putKeys.add(key);
         } catch (RocksDBException e) {
             throw RocksErrors.translate(folder, e);
         }
@@ -32,6 +37,7 @@ final class RocksBatch implements TableStore.Batch {
     @Override
     public synchronized void delete(byte[] key) throws IOException {
         checkUnfinished();
+        SyncMarker.checkKey(key);
         try {
             changes.delete(key);
         } catch (RocksDBException e) {
@@ -47,7 +53,7 @@ final class RocksBatch implements TableStore.Batch {
             throw new IllegalArgumentException("deleteRange needs from < to");
         }
         try {
-            changes.deleteRange(from, to);
+            changes.deleteRange(SyncMarker.afterCounter(from), to);
         } catch (RocksDBException e) {
             throw RocksErrors.translate(folder, e);
         }
@@ -57,7 +63,7 @@ final class RocksBatch implements TableStore.Batch {
     public synchronized void write(boolean isSynced) throws IOException {
         checkUnfinished();
         isFinished = true;
-        store.write(changes, isSynced);
+        store.write(changes, putKeys, isSynced);
     }
 
     private void checkUnfinished() throws IOException {

@@ -19,8 +19,8 @@ final class RocksRecovery {
             throw new IOException("RocksDB can't use a path with a character above U+FFFF, such as an emoji: " + folder);
         }
         try {
-            long synced = SyncedSequenceFile.read(folder);
-            if (synced > 0 || hasDataFiles(folder)) {
+            SyncMarker.Position synced = SyncMarker.read(folder);
+            if (!synced.equals(SyncMarker.Position.NONE) || hasDataFiles(folder)) {
                 check(folder, options, synced);
             } else {
                 options.setCreateIfMissing(true);
@@ -39,17 +39,18 @@ final class RocksRecovery {
     }
 
     /** Recovers in memory only. A real recovery deletes the rest of a damaged log, and the files that a damaged manifest lacks. */
-    private static void check(Path folder, Options options, long synced) throws IOException, RocksDBException {
+    private static void check(Path folder, Options options, SyncMarker.Position synced) throws IOException, RocksDBException {
         if (Files.notExists(folder.resolve("CURRENT"))) {
             throw RocksErrors.damaged(folder, "the file CURRENT is missing", null);
         }
         try (RocksDB db = RocksDB.openReadOnly(options, folder.toString())) {
-            long recovered = db.getLatestSequenceNumber();
-            if (recovered < synced) {
+            SyncMarker.Position recovered = SyncMarker.Position.of(db);
+            if (recovered.oldestLog() < synced.oldestLog()) {
+                throw RocksErrors.damaged(folder, "the end of its MANIFEST file is missing", null);
+            }
+            if (recovered.batches() < synced.batches()) {
                 throw RocksErrors.damaged(
-                        folder,
-                        "its MANIFEST and log files end with change " + recovered + ", but " + synced + " were synced",
-                        null);
+                        folder, "its .log files end with synced batch " + recovered.batches() + " of " + synced.batches(), null);
             }
             for (LiveFileMetaData live : db.getLiveFilesMetaData()) {
                 Path file = Path.of(folder + live.fileName());

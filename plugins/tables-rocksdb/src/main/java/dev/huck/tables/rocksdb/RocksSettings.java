@@ -52,7 +52,7 @@ final class RocksSettings implements AutoCloseable {
             limitMemory(options);
             limitFiles(options);
             configureCompaction(options);
-            // A power failure may tear the log anywhere after the last sync. SyncedSequenceFile tells that from damage.
+            // A power failure may tear the log anywhere after the last sync. SyncMarker tells that from damage.
             return options.setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery);
         }
     }

@@ -5,6 +5,7 @@ import dev.huck.raft.api.spi.TableStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -26,7 +27,8 @@ final class RocksTableStore implements TableStore {
     private final Options options;
     private final RocksDB db;
     private final RocksMeter meter;
-    private final SyncedSequenceFile syncedSequence;
+    private final SyncMarker marker;
+    private final EmptyRanges emptyRanges;
     private final SpaceReclaimer reclaimer;
     private final Consumer<RocksTableStore> onClose;
     private final Set<RocksView> views = ConcurrentHashMap.newKeySet();
@@ -42,14 +44,15 @@ final class RocksTableStore implements TableStore {
             RocksMeter meter,
             Duration reclaimInterval,
             Consumer<RocksTableStore> onClose)
-            throws IOException {
+            throws IOException, RocksDBException {
         this.folder = folder;
         this.options = options;
         this.db = db;
         this.meter = meter;
         this.onClose = onClose;
+        emptyRanges = new EmptyRanges(db.getLatestSequenceNumber());
         reclaimer = new SpaceReclaimer(db, reclaimInterval);
-        syncedSequence = new SyncedSequenceFile(folder);
+        marker = new SyncMarker(folder, SyncMarker.Position.of(db));
     }
 
     /** Opens a store, which takes over the options, also if this fails. */
@@ -57,18 +60,22 @@ final class RocksTableStore implements TableStore {
             throws IOException {
         RocksMeter meter = new RocksMeter(folder, options);
         RocksDB db = null;
+        RocksTableStore store = null;
         try {
             db = RocksRecovery.open(folder, options);
-            RocksTableStore store = new RocksTableStore(folder, options, db, meter, reclaimInterval, onClose);
+            store = new RocksTableStore(folder, options, db, meter, reclaimInterval, onClose);
             store.measure();
             return store;
-        } catch (IOException | RuntimeException e) {
-            if (db != null) {
-                db.close();
+        } catch (RocksDBException e) {
+            throw RocksErrors.translate(folder, e);
+        } finally {
+            if (store == null) {
+                if (db != null) {
+                    db.close();
+                }
+                options.close();
+                meter.close();
             }
-            options.close();
-            meter.close();
-            throw e;
         }
     }
 
@@ -77,7 +84,7 @@ final class RocksTableStore implements TableStore {
         lock.readLock().lock();
         try {
             checkUsable();
-            RocksView view = new RocksView(folder, db, views);
+            RocksView view = new RocksView(folder, db, emptyRanges, views);
             views.add(view);
             return view;
         } finally {
@@ -91,17 +98,22 @@ final class RocksTableStore implements TableStore {
         return new RocksBatch(folder, this);
     }
 
-    void write(WriteBatch changes, boolean isSynced) throws IOException {
+    void write(WriteBatch changes, List<byte[]> putKeys, boolean isSynced) throws IOException {
         lock.readLock().lock();
         try (WriteOptions writeOptions = new WriteOptions()) {
             checkUsable();
+            if (isSynced) {
+                marker.beforeSync(changes);
+            }
+            emptyRanges.beforeWrite(putKeys);
             meter.beginWrite();
             db.write(writeOptions.setSync(isSynced), changes);
+            emptyRanges.afterWrite(db.getLatestSequenceNumber());
             if (changes.hasDelete() || changes.hasDeleteRange()) {
                 reclaimer.onTombstonesWritten();
             }
             if (isSynced) {
-                syncedSequence.write(db.getLatestSequenceNumber());
+                marker.afterSync(db);
             }
         } catch (RocksDBException e) {
             IOException translated = RocksErrors.translate(folder, e);
@@ -121,6 +133,7 @@ final class RocksTableStore implements TableStore {
     void measure() {
         inBackground(() -> {
             meter.measure(db);
+            marker.refresh(db);
             return false;
         });
     }
@@ -149,7 +162,7 @@ final class RocksTableStore implements TableStore {
                 LOG.warn("Background work on the table store in {} has failed: {}", folder, e.getMessage());
             }
             return false;
-        } catch (RuntimeException | OutOfMemoryError e) {
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
             // The thread serves the other stores too, so it must go on.
             LOG.warn("Background work on the table store in {} has failed", folder, e);
             return false;
@@ -194,7 +207,7 @@ final class RocksTableStore implements TableStore {
             lock.writeLock().lock();
             try (options;
                     meter;
-                    syncedSequence) {
+                    marker) {
                 views.forEach(RocksView::close);
                 db.closeE();
             } catch (RocksDBException e) {
@@ -209,6 +222,6 @@ final class RocksTableStore implements TableStore {
     }
 
     private interface BackgroundTask {
-        boolean run() throws RocksDBException;
+        boolean run() throws IOException, RocksDBException;
     }
 }

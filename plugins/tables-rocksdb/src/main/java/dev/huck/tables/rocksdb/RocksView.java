@@ -16,14 +16,19 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
+import org.rocksdb.Status;
 
 /** A snapshot of RocksDB. Its lock keeps the snapshot and the database open during a read, which would otherwise crash the JVM. */
 final class RocksView implements TableStore.View {
     private static final int MAX_CACHED_SCAN_ENTRIES = 100;
 
+    /** Fewer tombstones in a row cost about as much as a seek. */
+    private static final int MAX_UNREMEMBERED_TOMBSTONES = 64;
+
     private final Path folder;
     private final RocksDB db;
     private final Set<RocksView> openViews;
+    private final EmptyRanges emptyRanges;
     private final Snapshot snapshot;
     private final long sequence;
     private final ReadOptions getOptions;
@@ -31,7 +36,8 @@ final class RocksView implements TableStore.View {
     private boolean isClosed;
 
     /** The view removes itself from {@code openViews} once it no longer uses the database. */
-    RocksView(Path folder, RocksDB db, Set<RocksView> openViews) {
+    RocksView(Path folder, RocksDB db, EmptyRanges emptyRanges, Set<RocksView> openViews) {
+        this.emptyRanges = emptyRanges;
         this.folder = folder;
         this.db = db;
         this.openViews = openViews;
@@ -46,6 +52,7 @@ final class RocksView implements TableStore.View {
 
     @Override
     public byte @Nullable [] get(byte[] key) throws IOException {
+        SyncMarker.checkKey(key);
         long stamp = lock.readLock();
         try {
             checkOpen();
@@ -66,20 +73,47 @@ final class RocksView implements TableStore.View {
         long stamp = lock.readLock();
         try {
             checkOpen();
-            // With bounds, RocksDB does not step over the tombstones beyond the range.
-            try (Slice lower = new Slice(from);
-                    Slice upper = new Slice(to);
-                    ReadOptions options = new ReadOptions();
-                    RocksIterator iterator = db.newIterator(options.setSnapshot(snapshot)
-                            .setIterateLowerBound(lower)
-                            .setIterateUpperBound(upper)
-                            .setFillCache(maxEntries <= MAX_CACHED_SCAN_ENTRIES))) {
-                return read(iterator, isDescending, maxEntries, maxBytes);
+            byte[] lower = SyncMarker.afterCounter(isDescending ? from : emptyRanges.skipForward(from, sequence));
+            byte[] upper = isDescending ? emptyRanges.skipBackward(to, sequence) : to;
+            if (!EmptyRanges.isLess(lower, upper)) {
+                return new ArrayList<>();
             }
+            // RocksDB tells of tombstones only by giving up, so the first attempt has a limit.
+            try {
+                return read(lower, upper, isDescending, maxEntries, maxBytes, MAX_UNREMEMBERED_TOMBSTONES);
+            } catch (RocksDBException e) {
+                if (e.getStatus() == null || e.getStatus().getCode() != Status.Code.Incomplete) {
+                    throw e;
+                }
+            }
+            List<Map.Entry<byte[], byte[]>> entries = read(lower, upper, isDescending, maxEntries, maxBytes, 0);
+            if (entries.isEmpty()) {
+                emptyRanges.add(from, to, sequence);
+            } else if (isDescending) {
+                emptyRanges.add(EmptyRanges.successor(entries.get(0).getKey()), to, sequence);
+            } else {
+                emptyRanges.add(from, entries.get(0).getKey(), sequence);
+            }
+            return entries;
         } catch (RocksDBException e) {
             throw RocksErrors.translate(folder, e);
         } finally {
             lock.unlockRead(stamp);
+        }
+    }
+
+    private List<Map.Entry<byte[], byte[]>> read(
+            byte[] from, byte[] to, boolean isDescending, int maxEntries, int maxBytes, int maxTombstones) throws RocksDBException {
+        // With bounds, RocksDB does not step over the tombstones beyond the range.
+        try (Slice lower = new Slice(from);
+                Slice upper = new Slice(to);
+                ReadOptions options = new ReadOptions();
+                RocksIterator iterator = db.newIterator(options.setSnapshot(snapshot)
+                        .setIterateLowerBound(lower)
+                        .setIterateUpperBound(upper)
+                        .setMaxSkippableInternalKeys(maxTombstones)
+                        .setFillCache(maxEntries <= MAX_CACHED_SCAN_ENTRIES))) {
+            return read(iterator, isDescending, maxEntries, maxBytes);
         }
     }
 
@@ -91,10 +125,14 @@ final class RocksView implements TableStore.View {
         } else {
             iterator.seekToFirst();
         }
+        byte[] buffer = new byte[512];
         long bytes = 0;
         while (iterator.isValid()) {
-            byte[] key = iterator.key();
-            byte[] value = iterator.value();
+            // An array is allocated much faster in Java than through JNI.
+            int length = iterator.key(buffer);
+            byte[] key = length <= buffer.length ? Arrays.copyOf(buffer, length) : iterator.key();
+            length = iterator.value(buffer);
+            byte[] value = length <= buffer.length ? Arrays.copyOf(buffer, length) : iterator.value();
             entries.add(Map.entry(key, value));
             bytes += key.length + value.length;
             if (entries.size() == maxEntries || bytes >= maxBytes) {

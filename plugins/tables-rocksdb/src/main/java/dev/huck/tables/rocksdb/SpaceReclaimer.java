@@ -32,6 +32,7 @@ final class SpaceReclaimer {
     private final long intervalNanos;
     private final AtomicBoolean hasBufferedTombstones = new AtomicBoolean();
     private Map<String, Counts> counts = Map.of();
+    private long versionWithoutTombstones = -1;
     private long flushedAtNanos = System.nanoTime();
     private long nextSearchNanos = flushedAtNanos;
 
@@ -80,7 +81,14 @@ final class SpaceReclaimer {
     }
 
     private @Nullable Candidate bestCandidate(long oldestSequence, boolean hasBudget) throws RocksDBException {
+        long version = db.getLongProperty("rocksdb.current-super-version-number");
+        if (version == versionWithoutTombstones) {
+            return null;
+        }
         List<TableFile> files = liveFiles();
+        if (files.stream().allMatch(file -> file.counts().tombstones() == 0)) {
+            versionWithoutTombstones = version;
+        }
         Candidate best = null;
         for (TableFile file : files) {
             if (file.counts().tombstones() == 0 || file.metadata().beingCompacted() || file.metadata().largestSeqno() > oldestSequence) {
