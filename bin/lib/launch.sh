@@ -169,32 +169,39 @@ choose_heap_flags() {
   fi
 }
 
-# wants_ratis [ARGUMENT…]: whether the arguments, the environment or the configuration file choose the engine Ratis.
-wants_ratis() {
-  local engine=${HUCK_ENGINE:-} config=${HUCK_CONFIG:-} previous='' argument
+# is_chosen OPTION VARIABLE PATTERN [ARGUMENT…]: whether the arguments, the environment VARIABLE or the configuration file give
+# OPTION a value that matches the regular expression PATTERN.
+is_chosen() {
+  local option=$1 value=${!2:-} pattern=$3 config=${HUCK_CONFIG:-} previous='' argument
+  shift 3
   for argument; do
     case $previous=$argument in
-      -engine=* | --engine=*) engine=$argument ;;
+      -"$option"=* | --"$option"=*) value=$argument ;;
       -config=* | --config=*) config=$argument ;;
     esac
     case $argument in
-      -engine=* | --engine=*) engine=${argument#*=} ;;
+      -"$option"=* | --"$option"=*) value=${argument#*=} ;;
       -config=* | --config=*) config=${argument#*=} ;;
     esac
     previous=$argument
     [[ $argument != *=* ]] || previous=
   done
-  if [[ -z $engine && -f $config ]]; then
+  if [[ -z $value && -f $config ]]; then
     # Without its zero bytes, UTF-16 reads as ASCII.
-    LC_ALL=C grep -aqiE '^[^#[:alnum:]]*engine\W+ratis\W*$' < <(LC_ALL=C tr -d '\000' <"$config")
+    LC_ALL=C grep -aqiE "^[^#[:alnum:]]*$option\\W+($pattern)\\W*\$" < <(LC_ALL=C tr -d '\000' <"$config")
   else
-    [[ $engine == ratis ]]
+    grep -qixE "$pattern" <<<"$value"
   fi
 }
 
-# Prints the folder with the jars of Ratis, after building them if needed. Only a checkout has them.
-ratis_jars() (
-  ensure_built plugins/engine-ratis
+# can_build_plugin NAME: whether this is a checkout, and the program's jars lack the plug-in in plugins/NAME.
+can_build_plugin() {
+  [[ -d $root/plugins/$1 ]] && ! compgen -G "$lib/$1-*.jar" >/dev/null && ! compgen -G "${HUCK_JARS:-$lib}/$1-*.jar" >/dev/null
+}
+
+# plugin_jars NAME: prints the folder with the jars of a plug-in, after building them if needed.
+plugin_jars() (
+  ensure_built "plugins/$1"
   echo "$lib"
 )
 
@@ -257,8 +264,12 @@ run_server() {
     }
     more=":$HUCK_JARS/*"
   fi
-  if [[ -d $root/plugins/engine-ratis ]] && ! compgen -G "${HUCK_JARS:-$lib}/engine-ratis-*.jar" >/dev/null && wants_ratis "$@"; then
-    more+=":$(ratis_jars)/*" || exit 1
+  if can_build_plugin engine-ratis && is_chosen engine HUCK_ENGINE ratis "$@"; then
+    more+=":$(plugin_jars engine-ratis)/*" || exit 1
+  fi
+  # A node that moves its tables back to the heap has to read the store.
+  if can_build_plugin tables-rocksdb && is_chosen table-store HUCK_TABLE_STORE 'rocksdb|heap' "$@"; then
+    more+=":$(plugin_jars tables-rocksdb)/*" || exit 1
   fi
   if [[ -n $more ]]; then
     # Use the class path, because not every library works as a module.

@@ -46,6 +46,11 @@
     </dependency>
     <dependency>
       <groupId>dev.huck</groupId>
+      <artifactId>tables-rocksdb</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
       <artifactId>log-chronicle</artifactId>
       <scope>runtime</scope>
     </dependency>

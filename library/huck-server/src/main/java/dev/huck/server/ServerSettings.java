@@ -9,6 +9,7 @@ import dev.huck.raft.api.Redirect;
 import dev.huck.raft.api.admin.RestorePoint;
 import dev.huck.raft.api.spi.LogStoreProvider;
 import dev.huck.raft.api.spi.Providers;
+import dev.huck.raft.api.spi.TableStoreProvider;
 import dev.huck.raft.api.spi.TransportProvider;
 import dev.huck.server.HuckServer.CustomOption;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -170,6 +172,7 @@ final class ServerSettings {
         ifSet(Setting.PROTOCOL_MAX, value -> options.protocolMax(value.asInt(1, Integer.MAX_VALUE)));
         ifSet(Setting.ENGINE, value -> options.engine(value.value()));
         ifSet(Setting.BACKEND, value -> options.backend(provider(value, LogStoreProvider.class, backends.get())));
+        ifSet(Setting.TABLE_STORE, value -> options.tableStore(provider(value, TableStoreProvider.class, tableStores())));
         ifSet(
                 Setting.TRANSPORT,
                 value -> options.transport(provider(value, TransportProvider.class, CommandLineSyntax.transports())));
@@ -253,6 +256,7 @@ final class ServerSettings {
         ifSet(Setting.SNAPSHOT_EVERY, value -> options.snapshotEveryBytes(value.asSize(Long.MAX_VALUE)));
         ifSet(Setting.LOG_TAIL, value -> options.logTailBytes(value.asSize(Long.MAX_VALUE)));
         ifSet(Setting.MEMORY_BUDGET, value -> options.memoryBudgetBytes(value.asSize(Long.MAX_VALUE)));
+        ifSet(Setting.TABLE_STORE_MEMORY, value -> options.tableStoreMemoryBytes(value.asSize(Long.MAX_VALUE)));
         ifSet(Setting.MAX_SESSIONS, value -> options.maxSessions(value.asInt(1, Integer.MAX_VALUE)));
         ifSet(Setting.SESSION_REPLY_BYTES, value -> options.sessionReplyBytes((int) value.asSize(Integer.MAX_VALUE)));
         ifSet(Setting.SESSION_TOTAL_BYTES, value -> options.sessionTotalBytes(value.asSize(Long.MAX_VALUE)));
@@ -400,6 +404,12 @@ final class ServerSettings {
                     "allowed are " + String.join(", ", there) + Providers.missingArtifactHint(service, wanted));
         }
         return wanted;
+    }
+
+    private static List<String> tableStores() {
+        List<String> names = new ArrayList<>(List.of("heap"));
+        Providers.all(TableStoreProvider.class).forEach(provider -> names.add(provider.name()));
+        return names;
     }
 
     private void ifSet(Setting setting, Consumer<SettingValue> set) {

@@ -40,6 +40,11 @@ enum Setting {
     CONFIG("file", "read settings from this file, one per line, as in 'durability medium'; a redis.conf works too"),
     ENGINE("name", "consensus engine (default: the engine of the existing directory, else raft, Huck's own engine)"),
     BACKEND("name", "log store: " + Setting.BACKENDS + " (default: the store of the existing directory, else segment)"),
+    TABLE_STORE(
+            "name",
+            "where this node keeps the tables of a typed service: heap, or a store on disk such as rocksdb"
+                    + " (default: where they are, else heap)"),
+    TABLE_STORE_MEMORY("size", "memory outside the heap for the table store's caches and buffers (default: 256mb)"),
     TRANSPORT(
             "name",
             "transport for clients and peers, the same on all nodes: " + Setting.TRANSPORTS + " (default: redcon)"),

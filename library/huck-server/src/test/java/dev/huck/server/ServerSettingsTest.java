@@ -201,6 +201,16 @@ class ServerSettingsTest {
     }
 
     @Test
+    void tableStoreIsTheHeapOrOneOnThePath() {
+        assertEquals(Optional.empty(), options("-n 1").tableStore());
+        Options options = options("--table-store heap --table-store-memory 1gb");
+        assertEquals(Optional.of("heap"), options.tableStore());
+        assertEquals(1L << 30, options.tableStoreMemoryBytes());
+        String refusal = assertThrows(RuntimeException.class, () -> options("--table-store rocksdb")).getMessage();
+        assertTrue(refusal.contains("allowed are heap") && refusal.contains("dev.huck:tables-rocksdb"), refusal);
+    }
+
+    @Test
     void everyOptionReachesTheNode() {
         Options options = options("--advertise me:1 -n id7 --heartbeat 50ms --election-timeout-min 1s"
                 + " --election-timeout-max 2s --request-timeout 3s --join-timeout 1m --snapshot-every 1gb --snapshots-kept"

@@ -49,6 +49,7 @@ final class ReplicaOptions {
                 .snapshotBytesPerSecond(node.snapshotBytesPerSecond())
                 .logTailBytes(node.logTailBytes())
                 .memoryBudgetBytes(node.memoryBudgetBytes())
+                .tableStoreMemoryBytes(node.tableStoreMemoryBytes())
                 .maxCommandBytes(node.maxCommandBytes())
                 .maxArguments(node.maxArguments())
                 .maxConnections(node.maxConnections())
@@ -58,6 +59,7 @@ final class ReplicaOptions {
             options.snapshotEveryBytes(node.snapshotEveryBytes());
         }
         node.backend().ifPresent(options::backend);
+        node.tableStore().ifPresent(options::tableStore);
         node.programName().ifPresent(options::programName);
         node.programVersion().ifPresent(options::programVersion);
         return options.build();
