@@ -219,6 +219,7 @@ class RocksTableStoreTest {
 
     @Test
     @Tag("ci")
+    @SuppressWarnings("try") // The disk only has to stay mounted.
     void haltedProcessLeavesNoLibraryEvenIfAFolderIsNoexec(@TempDir Path mountPoint) throws Exception {
         try (SmallDisk unused = SmallDisk.mount(mountPoint, "64m,noexec")) {
             assertEquals("opened", openAndHalt(mountPoint.resolve("a"), folder.resolve("a")));

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * it crashes the store, damages its files and fills its disk. The slow tests have the tag {@code ci}. The test of a full disk needs Linux
  * and root, and is skipped elsewhere. No test cuts the power, so none notices a missing sync.
  */
+@SuppressWarnings("ByteBufferBackingArray") // Each buffer wraps a whole array, to give it an equals method.
 public abstract class TableStoreContract extends TableStoreMapContract {
     static final long MEMORY_BYTES = 16 << 20;
 

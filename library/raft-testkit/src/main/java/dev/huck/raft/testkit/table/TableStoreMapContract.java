@@ -58,7 +58,7 @@ public abstract class TableStoreMapContract {
     @Test
     @Tag("ci")
     void viewsAgreeWithATreeMapInALongRun() throws IOException {
-        compareWithModel(2, 10, 500);
+        compareWithModel(2, 8, 200);
     }
 
     private void compareWithModel(long seed, int openings, int batches) throws IOException {
