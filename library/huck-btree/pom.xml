@@ -25,6 +25,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>raft-api</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>

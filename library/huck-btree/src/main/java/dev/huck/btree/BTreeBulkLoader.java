@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Fills an empty {@link CopyOnWriteBTree} with entries in ascending order of their keys. Each node is built once, from the
  * leaves upwards, so no key is searched or moved. The tree stays empty until {@link #finish}.
  */
-public final class BTreeBulkLoader {
+public final class BTreeBulkLoader implements WritableTree.Loader {
     /** Branches are not quite full, because an insert splits every full node on its path. */
     static final int BRANCH_SIZE = CopyOnWriteBTree.CAPACITY - 1;
 
@@ -27,6 +27,11 @@ public final class BTreeBulkLoader {
 
     public BTreeBulkLoader(CopyOnWriteBTree tree) {
         this.tree = tree;
+    }
+
+    @Override
+    public boolean append(byte[] key, byte[] value) {
+        return append(key, value, false);
     }
 
     /**
@@ -75,6 +80,7 @@ public final class BTreeBulkLoader {
      *
      * @throws IllegalStateException if the tree is not empty
      */
+    @Override
     public void finish() {
         if (tree.size() > 0) {
             throw new IllegalStateException("only an empty tree can be loaded");

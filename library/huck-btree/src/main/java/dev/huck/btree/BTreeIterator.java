@@ -1,6 +1,6 @@
 package dev.huck.btree;
 
-import dev.huck.btree.ReadableBTree.Entry;
+import dev.huck.btree.ReadableTree.Entry;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -22,6 +22,7 @@ final class BTreeIterator implements Iterator<Entry> {
     private long changeCount;
     private int batchSize = 1;
     private long batchBytes;
+    private boolean isAnnounced;
 
     BTreeIterator(ReadableBTree tree, byte[] from, byte @Nullable [] to, boolean isDescending) {
         this.tree = tree;
@@ -47,7 +48,8 @@ final class BTreeIterator implements Iterator<Entry> {
             }
             batchSize = Math.min(4 * batchSize, CopyOnWriteBTree.CAPACITY);
         }
-        return !batch.isEmpty();
+        isAnnounced = !batch.isEmpty();
+        return isAnnounced;
     }
 
     private boolean add(byte[] key, boolean marked, byte[] bytes, int offset, int length) {
@@ -62,9 +64,10 @@ final class BTreeIterator implements Iterator<Entry> {
     /** An entry that {@link #hasNext} has announced is returned even if the tree has changed since. */
     @Override
     public Entry next() {
-        if (batch.isEmpty() && !hasNext()) {
+        if (!isAnnounced && !hasNext()) {
             throw new NoSuchElementException();
         }
+        isAnnounced = false;
         Entry next = batch.remove();
         if (isDescending) {
             to = next.key();

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The tree is not thread-safe, but its captured views are.
  */
-public final class CopyOnWriteBTree implements ReadableBTree {
+public final class CopyOnWriteBTree implements ReadableBTree, WritableTree {
     /**
      * The maximum number of entries in a leaf or of children in a branch. It equals the number of bits in a leaf's
      * {@link BTreeLeafMarkBits}.
@@ -88,7 +88,7 @@ public final class CopyOnWriteBTree implements ReadableBTree {
     }
 
     /** An immutable point-in-time view of the tree. */
-    public static final class CapturedView implements ReadableBTree {
+    public static final class CapturedView implements ReadableBTree, CapturedTree {
         private final long size;
         private final CopyOnWriteTracker.TreeCapture capture;
         /** The captured root node; null after the view has been released. */
@@ -110,6 +110,7 @@ public final class CopyOnWriteBTree implements ReadableBTree {
         }
 
         /** Releases this view, so that the tree may reuse its nodes. Thread-safe. */
+        @Override
         public void release() {
             root = null;
             capture.release();
@@ -193,10 +194,7 @@ public final class CopyOnWriteBTree implements ReadableBTree {
         return size;
     }
 
-    /**
-     * Estimates the memory usage of the tree in bytes. The estimate depends only on the entries, so it is the same on
-     * every cluster node.
-     */
+    @Override
     public long estimatedBytes() {
         flushWrites();
         return bytes + size * ENTRY_OVERHEAD_BYTES;
@@ -213,7 +211,12 @@ public final class CopyOnWriteBTree implements ReadableBTree {
         return waste.hasLongValues();
     }
 
-    /** Captures a point-in-time view in constant time. The caller must release the view. */
+    @Override
+    public BTreeBulkLoader loader() {
+        return new BTreeBulkLoader(this);
+    }
+
+    @Override
     public CapturedView capture() {
         flushWrites();
         return new CapturedView(root, size, captures.begin());
@@ -330,6 +333,7 @@ public final class CopyOnWriteBTree implements ReadableBTree {
     }
 
     /** Like {@link #put(byte[], byte[])}, but writes at once, and returns the previous value; null if there was none. */
+    @Override
     public byte @Nullable [] getAndPut(byte[] key, byte[] value) {
         flushWrites();
         beginChange();
@@ -554,7 +558,7 @@ public final class CopyOnWriteBTree implements ReadableBTree {
         size++;
     }
 
-    /** Removes a key and returns its value, or null if the key did not exist. */
+    @Override
     public byte @Nullable [] remove(byte[] key) {
         flushWrites();
         byte[] value = search(key);
@@ -666,6 +670,7 @@ public final class CopyOnWriteBTree implements ReadableBTree {
     }
 
     /** Removes all entries, in constant time unless the undo log records. */
+    @Override
     public void clear() {
         if (undoLog.isRecording()) {
             drain(new byte[0], null, (key, value, mark) -> journal().beforeRemove(key, value, mark));
