@@ -93,6 +93,11 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <groupId>dev.huck</groupId>
+          <artifactId>tables-rocksdb</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>com.google.guava</groupId>
           <artifactId>guava-testlib</artifactId>
           <version>${guava.version}</version>

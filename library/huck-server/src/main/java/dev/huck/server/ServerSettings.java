@@ -172,7 +172,9 @@ final class ServerSettings {
         ifSet(Setting.PROTOCOL_MAX, value -> options.protocolMax(value.asInt(1, Integer.MAX_VALUE)));
         ifSet(Setting.ENGINE, value -> options.engine(value.value()));
         ifSet(Setting.BACKEND, value -> options.backend(provider(value, LogStoreProvider.class, backends.get())));
-        ifSet(Setting.TABLE_STORE, value -> options.tableStore(provider(value, TableStoreProvider.class, tableStores())));
+        ifSet(
+                Setting.TABLE_STORE,
+                value -> options.tableStore(provider(value, TableStoreProvider.class, tableStores())));
         ifSet(
                 Setting.TRANSPORT,
                 value -> options.transport(provider(value, TransportProvider.class, CommandLineSyntax.transports())));

@@ -206,7 +206,8 @@ class ServerSettingsTest {
         Options options = options("--table-store heap --table-store-memory 1gb");
         assertEquals(Optional.of("heap"), options.tableStore());
         assertEquals(1L << 30, options.tableStoreMemoryBytes());
-        String refusal = assertThrows(RuntimeException.class, () -> options("--table-store rocksdb")).getMessage();
+        String refusal = assertThrows(RuntimeException.class, () -> options("--table-store rocksdb"))
+                .getMessage();
         assertTrue(refusal.contains("allowed are heap") && refusal.contains("dev.huck:tables-rocksdb"), refusal);
     }
 

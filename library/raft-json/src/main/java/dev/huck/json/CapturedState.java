@@ -1,6 +1,6 @@
 package dev.huck.json;
 
-import dev.huck.btree.CopyOnWriteBTree;
+import dev.huck.btree.CapturedTree;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -12,7 +12,7 @@ final class CapturedState {
     private final StateCopier copier;
     private final Map<TreeStore, TreeStore> stores;
     private final TimerQueue.View timers;
-    private final List<CopyOnWriteBTree.CapturedView> views;
+    private final List<CapturedTree> views;
     private final AtomicInteger users = new AtomicInteger(1);
 
     /** @param views what the last user releases */
@@ -21,7 +21,7 @@ final class CapturedState {
             StateCopier copier,
             Map<TreeStore, TreeStore> stores,
             TimerQueue.View timers,
-            List<CopyOnWriteBTree.CapturedView> views) {
+            List<CapturedTree> views) {
         this.copier = copier;
         this.service = copier.copy(live, stores);
         this.stores = stores;
@@ -49,7 +49,7 @@ final class CapturedState {
 
     void release() {
         if (users.decrementAndGet() == 0) {
-            views.forEach(CopyOnWriteBTree.CapturedView::release);
+            views.forEach(CapturedTree::release);
         }
     }
 }

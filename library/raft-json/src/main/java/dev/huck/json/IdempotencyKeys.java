@@ -1,7 +1,10 @@
 package dev.huck.json;
 
-import dev.huck.btree.CopyOnWriteBTree;
-import dev.huck.btree.ReadableBTree;
+import dev.huck.btree.CapturedTree;
+import dev.huck.btree.ReadableTree;
+import dev.huck.btree.TreeFactory;
+import dev.huck.btree.UndoLog;
+import dev.huck.btree.WritableTree;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.StateChecksum;
 import dev.huck.raft.api.TimeCorrection;
@@ -32,6 +35,9 @@ final class IdempotencyKeys {
     // The first bytes of the tree's keys.
     private static final byte BY_KEY = 0;
     private static final byte BY_EXPIRY = 1;
+
+    /** Takes the place of the number of keys in a commit of tables on disk. */
+    private static final int STORED = -1;
 
     private static final int ESTIMATED_BYTES_PER_KEY = 100;
     private static final int MAX_REMOVALS_PER_STEP = 10_000;
@@ -74,7 +80,7 @@ final class IdempotencyKeys {
     }
 
     /** The outcomes at one log index, which any thread may read until they are released. */
-    record Captured(CopyOnWriteBTree.CapturedView tree, long checksum) {
+    record Captured(CapturedTree tree, long checksum, long replyBytes) {
         boolean isEmpty() {
             return tree.size() == 0;
         }
@@ -86,6 +92,13 @@ final class IdempotencyKeys {
         }
 
         void writeTo(DataOutput out) throws IOException {
+            if (tree.isReference()) {
+                out.writeInt(STORED);
+                out.writeLong(checksum);
+                out.writeLong(replyBytes);
+                tree.writeReference(out);
+                return;
+            }
             out.writeInt((int) (tree.size() / 2));
             for (Iterator<Outcome> each = outcomesIn(tree).iterator(); each.hasNext(); ) {
                 Outcome outcome = each.next();
@@ -100,10 +113,24 @@ final class IdempotencyKeys {
     }
 
     /** Has each outcome by its key, and each key behind its expiry. */
-    private final CopyOnWriteBTree tree = new CopyOnWriteBTree();
+    private final WritableTree tree;
 
+    private final TreeFactory trees;
     private long replyBytes;
     private long checksum;
+
+    /** No key expires before this time, so most calls need not search the tree for one. */
+    private long firstExpiry = Long.MIN_VALUE;
+
+    IdempotencyKeys(TreeFactory trees) {
+        this.trees = trees;
+        tree = trees.create(new UndoLog());
+    }
+
+    /** Frees the space of keys that are given up. */
+    void discard() {
+        tree.clear();
+    }
 
     int size() {
         return (int) (tree.size() / 2);
@@ -142,15 +169,17 @@ final class IdempotencyKeys {
                 + " and shorten their time with CallContext.retainKey");
     }
 
+    /** Adds the outcome of a free key. */
     void add(Outcome outcome) {
-        tree.getAndPut(
+        firstExpiry = Math.min(firstExpiry, outcome.expiry());
+        tree.add(
                 outcome.key().toBytes(),
                 new ByteWriter()
                         .writeFixedLong(outcome.call())
                         .writeLong(outcome.expiry())
                         .write(outcome.reply())
                         .toByteArray());
-        tree.getAndPut(expiryKey(outcome), new byte[0]);
+        tree.add(expiryKey(outcome), new byte[0]);
         replyBytes += outcome.reply().length;
         checksum += outcome.checksum();
     }
@@ -178,20 +207,21 @@ final class IdempotencyKeys {
         return new Key(in.readFixedLong(), in.readFixedLong());
     }
 
-    private static Stream<Outcome> outcomesIn(ReadableBTree tree) {
+    private static Stream<Outcome> outcomesIn(ReadableTree tree) {
         return tree.stream(new byte[] {BY_KEY}, new byte[] {BY_EXPIRY})
                 .map(entry -> decode(readKey(new ByteReader(entry.key())), entry.value()));
     }
 
     /** Returns the key that expires first, if it does so by a time. */
     private @Nullable Outcome firstExpiring(long until) {
-        if (tree.size() == 0) {
+        if (tree.size() == 0 || until < firstExpiry) {
             return null;
         }
         ByteReader in = new ByteReader(
                 tree.iterator(new byte[] {BY_EXPIRY}, null, false).next().key());
         in.readByte();
-        return in.readLong() <= until ? get(readKey(in)) : null;
+        firstExpiry = in.readLong();
+        return firstExpiry <= until ? get(readKey(in)) : null;
     }
 
     long estimatedBytes() {
@@ -210,12 +240,13 @@ final class IdempotencyKeys {
         checksum -= outcome.checksum();
     }
 
-    /** Returns these keys without the age that a jump of the time would give them. */
+    /** Returns these keys without the age that a jump of the time would give them, and discards this instance. */
     IdempotencyKeys moved(TimeCorrection correction) {
-        IdempotencyKeys moved = new IdempotencyKeys();
+        IdempotencyKeys moved = new IdempotencyKeys(trees);
         outcomesIn(tree)
                 .forEach(old ->
                         moved.add(new Outcome(old.key(), old.call(), correction.move(old.expiry()), old.reply())));
+        discard();
         return moved;
     }
 
@@ -232,12 +263,18 @@ final class IdempotencyKeys {
     }
 
     Captured capture() {
-        return new Captured(tree.capture(), checksum);
+        return new Captured(tree.capture(), checksum, replyBytes);
     }
 
-    static IdempotencyKeys read(DataInput in) throws IOException {
-        IdempotencyKeys outcomes = new IdempotencyKeys();
-        for (int left = in.readInt(); left > 0; left--) {
+    static IdempotencyKeys read(DataInput in, TreeFactory trees) throws IOException {
+        IdempotencyKeys outcomes = new IdempotencyKeys(trees);
+        int count = in.readInt();
+        if (count == STORED) {
+            outcomes.checksum = in.readLong();
+            outcomes.replyBytes = in.readLong();
+            outcomes.tree.readReference(in);
+        }
+        for (int left = count; left > 0; left--) {
             outcomes.add(
                     new Outcome(new Key(in.readLong(), in.readLong()), in.readLong(), in.readLong(), readReply(in)));
         }

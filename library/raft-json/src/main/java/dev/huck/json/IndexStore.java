@@ -1,7 +1,7 @@
 package dev.huck.json;
 
-import dev.huck.btree.CopyOnWriteBTree;
-import dev.huck.btree.ReadableBTree;
+import dev.huck.btree.CapturedTree;
+import dev.huck.btree.ReadableTree;
 import dev.huck.raft.api.CommandException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,11 +12,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The entries of an index. An entry's key is the index's key and then the row's key, and its value is the length of the former. */
 final class IndexStore<V> extends TreeStore {
-    private final TableStore<?, V> table;
+    private final RowStore<?, V> table;
     private final Function<? super V, ? extends Collection<?>> keys;
     private final boolean isUnique;
 
@@ -26,14 +27,14 @@ final class IndexStore<V> extends TreeStore {
     /** The error for a call that reads this index; null if the index can be read. */
     private @Nullable String refusal;
 
-    IndexStore(TableStore<?, V> table, Function<? super V, ? extends Collection<?>> keys, boolean isUnique) {
+    IndexStore(RowStore<?, V> table, Function<? super V, ? extends Collection<?>> keys, boolean isUnique) {
         this.table = table;
         this.keys = keys;
         this.isUnique = isUnique;
     }
 
     /** Captures an index. */
-    IndexStore(IndexStore<V> live, TableStore<?, V> capturedTable, List<CopyOnWriteBTree.CapturedView> views) {
+    IndexStore(IndexStore<V> live, RowStore<?, V> capturedTable, List<CapturedTree> views) {
         super(live, views);
         table = capturedTable;
         keys = live.keys;
@@ -42,7 +43,7 @@ final class IndexStore<V> extends TreeStore {
         refusal = live.refusal;
     }
 
-    TableStore<?, V> table() {
+    RowStore<?, V> table() {
         return table;
     }
 
@@ -63,7 +64,7 @@ final class IndexStore<V> extends TreeStore {
     }
 
     @Override
-    ReadableBTree read(KeyRange range) {
+    ReadableTree read(KeyRange range) {
         if (refusal != null) {
             Transaction transaction = transaction();
             throw transaction == null ? new CommandException(refusal) : transaction.abort(refusal);
@@ -71,11 +72,11 @@ final class IndexStore<V> extends TreeStore {
         return super.read(range);
     }
 
-    V rowOf(ReadableBTree.Entry entry) {
+    V rowOf(ReadableTree.Entry entry) {
         return table.decodeRow(Objects.requireNonNull(table.tree().get(rowKeyOf(entry))));
     }
 
-    private static byte[] rowKeyOf(ReadableBTree.Entry entry) {
+    private static byte[] rowKeyOf(ReadableTree.Entry entry) {
         return Arrays.copyOfRange(entry.key(), new ByteReader(entry.value()).readInt(), entry.key().length);
     }
 
@@ -118,7 +119,7 @@ final class IndexStore<V> extends TreeStore {
         }
         added.forEach(this::requireFree);
         return () -> {
-            removed.forEach(key -> liveTree().remove(entryKey(key, rowKey)));
+            removed.forEach(key -> delete(key, rowKey));
             added.forEach(key -> insert(key, rowKey));
             before.forEach(this::onChange);
             added.forEach(this::onChange);
@@ -142,10 +143,16 @@ final class IndexStore<V> extends TreeStore {
     }
 
     private void insert(byte[] key, byte[] rowKey) {
+        count((long) key.length + rowKey.length);
         liveTree()
-                .getAndPut(
+                .add(
                         entryKey(key, rowKey),
                         new ByteWriter().writeLong(key.length).toByteArray());
+    }
+
+    private void delete(byte[] key, byte[] rowKey) {
+        count((long) key.length + rowKey.length);
+        liveTree().remove(entryKey(key, rowKey));
     }
 
     /** Adds a row that the index lacks. */
@@ -157,14 +164,14 @@ final class IndexStore<V> extends TreeStore {
     }
 
     /** Adds some of the missing rows, within a transaction. Returns whether the index is complete then. */
-    boolean build(int maxRows) {
+    boolean build(IntPredicate continuesAfter) {
         byte[] from = firstMissing;
         if (from == null) {
             return true;
         }
-        Iterator<ReadableBTree.Entry> rows = table.tree().iterator(from, null, false);
-        for (int i = 0; i < maxRows && rows.hasNext(); i++) {
-            ReadableBTree.Entry row = rows.next();
+        Iterator<ReadableTree.Entry> rows = table.tree().iterator(from, null, false);
+        for (int i = 0; continuesAfter.test(i) && rows.hasNext(); i++) {
+            ReadableTree.Entry row = rows.next();
             add(row.key(), table.decodeRow(row.value()));
         }
         firstMissing = rows.hasNext() ? rows.next().key() : null;

@@ -1,6 +1,6 @@
 package dev.huck.json;
 
-import dev.huck.btree.ReadableBTree;
+import dev.huck.btree.ReadableTree;
 import java.util.AbstractCollection;
 import java.util.Iterator;
 import java.util.Optional;
@@ -63,8 +63,13 @@ final class IndexView<I, V> extends AbstractCollection<V> implements Index<I, V>
     }
 
     @Override
+    public boolean isEmpty() {
+        return !iterator().hasNext();
+    }
+
+    @Override
     public Iterator<V> iterator() {
-        Iterator<ReadableBTree.Entry> entries = range.iterator(store.read(range));
+        Iterator<ReadableTree.Entry> entries = range.iterator(store.read(range));
         return new Iterator<>() {
             @Override
             public boolean hasNext() {

@@ -1,6 +1,6 @@
 package dev.huck.json;
 
-import dev.huck.btree.ReadableBTree;
+import dev.huck.btree.ReadableTree;
 import dev.huck.raft.api.CommandException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -89,20 +89,18 @@ record KeyRange(
         return null;
     }
 
-    int sizeIn(ReadableBTree tree) {
+    int sizeIn(ReadableTree tree) {
         byte[] from = from();
-        byte[] to = to();
-        long size = from == null ? 0 : (to == null ? tree.size() : tree.rank(to)) - (low == null ? 0 : tree.rank(from));
-        return (int) Math.max(0, Math.min(size, Integer.MAX_VALUE));
+        return from == null ? 0 : (int) Math.min(tree.count(from, to()), Integer.MAX_VALUE);
     }
 
-    Iterator<ReadableBTree.Entry> iterator(ReadableBTree tree) {
+    Iterator<ReadableTree.Entry> iterator(ReadableTree tree) {
         byte[] from = from();
         return from == null ? Collections.emptyIterator() : tree.iterator(from, to(), isDescending);
     }
 
     /** A cursor comes from a client, so it can only narrow this range. */
-    <V> Page<V> page(ReadableBTree tree, Optional<String> cursor, int size, Function<ReadableBTree.Entry, V> rowOf) {
+    <V> Page<V> page(ReadableTree tree, Optional<String> cursor, int size, Function<ReadableTree.Entry, V> rowOf) {
         if (size < 1) {
             throw new CommandException("ERR a page must have room for at least one row");
         }
@@ -117,10 +115,10 @@ record KeyRange(
         } else if (last != null && Arrays.compareUnsigned(last, from) >= 0) {
             from = Arrays.copyOf(last, last.length + 1);
         }
-        Iterator<ReadableBTree.Entry> entries = tree.iterator(from, to, isDescending);
+        Iterator<ReadableTree.Entry> entries = tree.iterator(from, to, isDescending);
         List<V> rows = new ArrayList<>();
         while (rows.size() < size && entries.hasNext()) {
-            ReadableBTree.Entry entry = entries.next();
+            ReadableTree.Entry entry = entries.next();
             rows.add(rowOf.apply(entry));
             last = entry.key();
         }

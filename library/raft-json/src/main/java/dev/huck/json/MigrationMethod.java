@@ -6,7 +6,6 @@ import java.lang.invoke.MethodType;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Iterator;
@@ -110,8 +109,12 @@ final class MigrationMethod implements Migrations.Step {
             return runOverTable(context, table.store(), cursor);
         } else if (rows instanceof List<?> list) {
             int from = cursor.length == 0 ? 0 : new ByteReader(cursor).readInt();
-            int to = Math.min(list.size(), from + Migrations.ROWS_PER_STEP);
-            executor.migrate(context, () -> list.subList(from, to).forEach(element -> invoke(element)));
+            int to = from
+                    + step(
+                            list.listIterator(Math.min(from, list.size())),
+                            context,
+                            executor,
+                            element -> invoke(element));
             return to < list.size() ? new ByteWriter().writeLong(to).toByteArray() : null;
         } else if (rows instanceof Map<?, ?> map) {
             return drain(map.entrySet(), context, executor, entry -> invoke(entry.getKey(), entry.getValue()));
@@ -119,15 +122,10 @@ final class MigrationMethod implements Migrations.Step {
         return rows == null ? null : drain((Collection<?>) rows, context, executor, element -> invoke(element));
     }
 
-    private byte @Nullable [] runOverTable(WriteContext context, TableStore<?, ?> table, byte[] cursor)
+    private byte @Nullable [] runOverTable(WriteContext context, RowStore<?, ?> table, byte[] cursor)
             throws IOException {
         var rows = table.tree().iterator(cursor, null, false);
-        executor.migrate(context, () -> {
-            for (int i = 0; i < Migrations.ROWS_PER_STEP && rows.hasNext(); i++) {
-                var row = rows.next();
-                invoke(table.decodeKey(row.key()), table.decodeRow(row.value()));
-            }
-        });
+        step(rows, context, executor, row -> invoke(table.decodeKey(row.key()), table.decodeRow(row.value())));
         return rows.hasNext() ? rows.next().key() : null;
     }
 
@@ -135,20 +133,30 @@ final class MigrationMethod implements Migrations.Step {
     static <E> byte @Nullable [] drain(
             Collection<E> elements, WriteContext context, ServiceExecutor executor, Consumer<E> action)
             throws IOException {
-        List<E> batch = new ArrayList<>();
-        for (Iterator<E> each = elements.iterator(); batch.size() < Migrations.ROWS_PER_STEP && each.hasNext(); ) {
-            batch.add(each.next());
-        }
-        executor.migrate(context, () -> batch.forEach(action));
-        if (batch.size() == elements.size()) {
+        List<E> batch = elements.stream().limit(Migrations.ROWS_PER_STEP).toList();
+        int count = step(batch.iterator(), context, executor, action);
+        if (count == elements.size()) {
             return null;
         }
         Iterator<E> handled = elements.iterator();
-        for (int i = 0; i < batch.size(); i++) {
+        for (int i = 0; i < count; i++) {
             handled.next();
             handled.remove();
         }
         return new byte[0];
+    }
+
+    /** Handles as many elements as one write should, and returns their number. */
+    private static <E> int step(
+            Iterator<E> elements, WriteContext context, ServiceExecutor executor, Consumer<E> action)
+            throws IOException {
+        int[] count = {0};
+        executor.migrate(context, () -> {
+            for (; executor.continuesStepAfter(count[0]) && elements.hasNext(); count[0]++) {
+                action.accept(elements.next());
+            }
+        });
+        return count[0];
     }
 
     private void invoke(@Nullable Object... arguments) {

@@ -52,6 +52,11 @@ final class NavigableKeySet<K, V> extends AbstractSet<K> implements NavigableSet
     }
 
     @Override
+    public boolean isEmpty() {
+        return map.isEmpty();
+    }
+
+    @Override
     public boolean contains(@Nullable Object key) {
         return map.containsKey(key);
     }

@@ -47,7 +47,7 @@ final class RowSums {
     }
 
     /** Names a row that differs between two checksums; empty if none is found, or if these tables lack its key. */
-    static Optional<String> locate(StateChecksum own, StateChecksum other, Collection<TableStore<?, ?>> tables) {
+    static Optional<String> locate(StateChecksum own, StateChecksum other, Collection<RowStore<?, ?>> tables) {
         RowSums changes = new RowSums();
         Map<String, Long> theirs = other.values();
         own.values().forEach((name, value) -> {
@@ -64,7 +64,7 @@ final class RowSums {
                         .findFirst();
     }
 
-    private Optional<String> findIn(TableStore<?, ?> table) {
+    private Optional<String> findIn(RowStore<?, ?> table) {
         List<String> found = new ArrayList<>();
         table.tree().visit(new byte[0], (key, marked, bytes, offset, length) -> {
             long keyHash = hashOfKey(table, key);

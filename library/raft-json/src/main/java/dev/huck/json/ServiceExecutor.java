@@ -1,6 +1,7 @@
 package dev.huck.json;
 
 import com.fasterxml.jackson.databind.JavaType;
+import dev.huck.btree.TreeFactory;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommitPoint;
@@ -42,7 +43,7 @@ final class ServiceExecutor {
     private final AtomicWrites writes;
     private volatile int version = Integer.MAX_VALUE;
 
-    private IdempotencyKeys keys = new IdempotencyKeys();
+    private IdempotencyKeys keys = new IdempotencyKeys(TreeFactory.HEAP);
     private volatile boolean usesKeys;
 
     private long droppedEvents;
@@ -52,7 +53,7 @@ final class ServiceExecutor {
         this.service = service;
         this.implementation = implementation;
         UndoableState fields = new UndoableState(implementation);
-        timers = new ServiceTimers(service, transaction.undoLog(), this::isTransactional, fields.answers());
+        timers = new ServiceTimers(service, transaction, this::isTransactional, fields.answers());
         tables = hasTables ? new TableState(implementation, service.oldestVersion(), transaction, timers) : null;
         writes = new AtomicWrites(this, implementation, fields, transaction.undoLog());
         if (tables != null) {
@@ -166,6 +167,7 @@ final class ServiceExecutor {
                 new Invocation(this, context, null, envelope.user(), pending),
                 method.parameters().read(envelope.call()),
                 reply);
+        transaction.trees().requireIntact();
     }
 
     /** Until its version is in use, a read would show fields that the rise of the version resets. */
@@ -322,6 +324,20 @@ final class ServiceExecutor {
         writes.migrate(context, step);
     }
 
+    /** Whether a step of a migration, which has handled some rows, should handle another. */
+    boolean continuesStepAfter(int rows) {
+        return rows < Migrations.ROWS_PER_STEP && !transaction.isLarge();
+    }
+
+    /** See {@link dev.huck.btree.TreeOwner#useTrees}. */
+    void useTrees(TreeFactory trees) {
+        transaction.useTrees(trees);
+        timers.replace(new TimerQueue(transaction));
+        keys.discard();
+        keys = new IdempotencyKeys(trees);
+        Objects.requireNonNull(tables).renewTrees();
+    }
+
     long nextTick(long leadNanos) {
         long own = Math.min(keys.nextTick(), migrations.nextTick(isFull()));
         own = tables == null ? own : Math.min(own, tables.fieldSignalDue());
@@ -415,18 +431,19 @@ final class ServiceExecutor {
 
     /** Takes over the timers, keys and migrations at the beginning of a snapshot, and returns the rest. */
     DataInput restore(DataInput snapshot) throws IOException {
-        return restore(TimerStorage.split(snapshot, transaction.undoLog()));
+        return restore(TimerStorage.split(snapshot, transaction));
     }
 
     /** Like {@link #restore(DataInput)}, for a commit point. */
     CommitPoint restore(CommitPoint stored) throws IOException {
-        return restore(TimerStorage.split(stored, transaction.undoLog()));
+        return restore(TimerStorage.split(stored, transaction));
     }
 
     private <T> T restore(TimerStorage.Split<T> saved) throws IOException {
         onChange();
         writes.forgetCheckpoint();
-        timers.restore(saved.timers());
+        timers.restore(saved.timers(), transaction.trees().hasCheckedEntries());
+        keys.discard();
         keys = saved.keys();
         usesKeys = keys.size() > 0 && !isTransactional();
         migrations.restore(saved.migrations());
@@ -442,6 +459,9 @@ final class ServiceExecutor {
     }
 
     Map<String, Long> memoryByKind() {
+        if (transaction.trees().isOnDisk()) {
+            return Map.of();
+        }
         return Map.of(
                 "tables", tables == null ? 0 : tables.bytes(),
                 "timers", timers.queue().estimatedBytes(),

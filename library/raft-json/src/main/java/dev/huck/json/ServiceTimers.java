@@ -1,7 +1,6 @@
 package dev.huck.json;
 
 import com.fasterxml.jackson.databind.JavaType;
-import dev.huck.btree.UndoLog;
 import dev.huck.json.TimerQueue.Timer;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -72,11 +71,12 @@ final class ServiceTimers {
     }
 
     /** @param isUnlimited tells whether only the memory limits the timers */
-    ServiceTimers(ServiceInterface service, UndoLog undoLog, BooleanSupplier isUnlimited, RecordedAnswers answers) {
+    ServiceTimers(
+            ServiceInterface service, Transaction transaction, BooleanSupplier isUnlimited, RecordedAnswers answers) {
         this.answers = answers;
         this.service = service;
         this.isUnlimited = isUnlimited;
-        queue = new TimerQueue(undoLog);
+        queue = new TimerQueue(transaction);
     }
 
     /** Whether the cluster has what 1.0.0 lacks, such as timers for dates. */
@@ -122,9 +122,22 @@ final class ServiceTimers {
     /**
      * Replaces all timers with saved ones.
      *
+     * @param isChecked whether this program is known to be able to run them
      * @throws IOException if this program could not run one of them
      */
-    void restore(TimerQueue saved) throws IOException {
+    void restore(TimerQueue saved, boolean isChecked) throws IOException {
+        if (!isChecked) {
+            requireRunnable(saved);
+        }
+        replace(saved);
+    }
+
+    void replace(TimerQueue other) {
+        queue.discard();
+        queue = other;
+    }
+
+    private void requireRunnable(TimerQueue saved) throws IOException {
         for (Iterator<Timer> each = saved.view().stream().iterator(); each.hasNext(); ) {
             Timer timer = each.next();
             try {
@@ -140,7 +153,6 @@ final class ServiceTimers {
                         e);
             }
         }
-        queue = saved;
     }
 
     private ServiceMethod requireWrite(Command command) {

@@ -34,7 +34,7 @@ final class StateCopier {
             @Nullable Object value, Map<TreeStore, TreeStore> captures, Map<Object, Object> copies)
             throws ReflectiveOperationException {
         if (value instanceof TableView<?, ?> table && !captures.isEmpty()) {
-            return new TableView<>((TableStore<?, ?>) Objects.requireNonNull(captures.get(table.store())));
+            return new TableView<>((RowStore<?, ?>) Objects.requireNonNull(captures.get(table.store())));
         } else if (value instanceof IndexView<?, ?> index && !captures.isEmpty()) {
             return new IndexView<>((IndexStore<?>) Objects.requireNonNull(captures.get(index.store())), KeyRange.ALL);
         }

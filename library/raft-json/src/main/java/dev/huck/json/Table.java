@@ -35,7 +35,7 @@ public sealed interface Table<K, V> extends NavigableMap<K, V> permits TableView
      * @return the table
      */
     static <K, V> Table<K, V> create() {
-        return new TableView<>(new TableStore<>(null));
+        return new TableView<>(new RowStore<>(null));
     }
 
     /**
@@ -48,7 +48,7 @@ public sealed interface Table<K, V> extends NavigableMap<K, V> permits TableView
      * @return the table
      */
     static <K, V> Table<K, V> from(Map<K, V> map) {
-        return new TableView<>(new TableStore<>(map));
+        return new TableView<>(new RowStore<>(map));
     }
 
     /**

@@ -1,6 +1,5 @@
 package dev.huck.json;
 
-import dev.huck.btree.UndoLog;
 import java.io.DataInput;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +20,7 @@ public final class TableDump {
      * @throws IOException if the snapshot lacks the table; the message names the tables that it has
      */
     public static void read(DataInput state, String table, Consumer<String> lines) throws IOException {
-        DataInput data = TimerStorage.split(state, new UndoLog()).rest();
+        DataInput data = TimerStorage.split(state, new Transaction()).rest();
         if (data.readInt() != TableSnapshot.MARKER) {
             throw new IOException("the snapshot has no tables");
         }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds the state of a class with tables, and refuses each field whose changes a transaction could not undo. */
 final class TableFields {
     private final Object service;
-    private final Map<StateField, TableStore<?, ?>> tables = new LinkedHashMap<>();
+    private final Map<StateField, RowStore<?, ?>> tables = new LinkedHashMap<>();
     private final Map<StateField, IndexStore<?>> indexes = new LinkedHashMap<>();
     private final List<StateField> values = new ArrayList<>();
     private final List<StateField> former = new ArrayList<>();
@@ -228,7 +228,7 @@ final class TableFields {
         return tables.keySet().stream().mapToInt(StateField::since).min().orElseThrow();
     }
 
-    Map<StateField, TableStore<?, ?>> tables() {
+    Map<StateField, RowStore<?, ?>> tables() {
         return tables;
     }
 

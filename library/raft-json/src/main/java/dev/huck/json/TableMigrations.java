@@ -33,7 +33,7 @@ final class TableMigrations {
             migrations.declare(new Migrations.Task(
                     nameOfBuild(index), since == 1 ? 0 : since, Migrations.Kind.INDEX, (context, cursor) -> {
                         if (state.isInUse(field)) {
-                            executor.migrate(context, () -> index.build(Migrations.ROWS_PER_STEP));
+                            executor.migrate(context, () -> index.build(executor::continuesStepAfter));
                         }
                         return state.isInUse(field) ? index.firstMissing() : null;
                     }));
@@ -64,7 +64,7 @@ final class TableMigrations {
 
     /** A table has no null rows, and {@code get} returns null for such a key as before. */
     private static <K, V> void declareConversion(
-            StateField field, TableStore<K, V> table, Migrations migrations, ServiceExecutor executor) {
+            StateField field, RowStore<K, V> table, Migrations migrations, ServiceExecutor executor) {
         Map<K, V> map = table.formerMap();
         if (map != null) {
             migrations.declare(new Migrations.Task(

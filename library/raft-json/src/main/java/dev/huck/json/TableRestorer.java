@@ -2,10 +2,13 @@ package dev.huck.json;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JavaType;
-import dev.huck.btree.BTreeBulkLoader;
+import dev.huck.btree.ReadableTree;
+import dev.huck.btree.UndoLog;
+import dev.huck.btree.WritableTree;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,8 +51,10 @@ final class TableRestorer {
                 migrations.begin(TableMigrations.nameOfBuild(index));
             }
         }
-        for (TableStore<?, ?> table : state.fields().tables().values()) {
-            verifyIndexes(table);
+        if (!state.trees().hasCheckedEntries()) {
+            for (RowStore<?, ?> table : state.fields().tables().values()) {
+                verifyIndexes(table);
+            }
         }
     }
 
@@ -63,11 +68,7 @@ final class TableRestorer {
                 .findFirst()
                 .orElse(null);
         if (field == null) {
-            snapshot.readEntries((key, value) -> {
-                if (!isIndex) {
-                    throw missing("table " + saved.name());
-                }
-            });
+            skip(tree, isIndex);
             return null;
         }
         if (!hasSameLayout(saved.keyType(), TableState.keyTypeOf(field), true)) {
@@ -78,14 +79,19 @@ final class TableRestorer {
         JavaType rowType = field.type().containedTypeOrUnknown(1);
         BinaryCodec converter =
                 isIndex || hasSameLayout(saved.type(), rowType, false) ? null : BinaryCodecs.forRow(rowType);
-        BTreeBulkLoader loader = new BTreeBulkLoader(store.liveTree());
-        snapshot.readEntries((key, value) -> {
-            byte[] row = converter == null ? value : converter.encode(convert(saved, value, rowType), snapshot.version);
-            if (!loader.append(key, row, false)) {
-                throw new IOException("the snapshot is damaged: the keys of " + saved.name() + " are out of order");
-            }
-        });
-        loader.finish();
+        if (tree.isReference() && converter == null) {
+            snapshot.readReference(store.liveTree());
+        } else {
+            WritableTree.Loader loader = store.liveTree().loader();
+            readEntries(tree, (key, value) -> {
+                byte[] row =
+                        converter == null ? value : converter.encode(convert(saved, value, rowType), snapshot.version);
+                if (!loader.append(key, row)) {
+                    throw new IOException("the snapshot is damaged: the keys of " + saved.name() + " are out of order");
+                }
+            });
+            loader.finish();
+        }
         if (store instanceof IndexStore<?> index) {
             index.setFirstMissing(tree.firstMissing());
             if (index.isUnique() != saved.isUnique()) {
@@ -93,6 +99,31 @@ final class TableRestorer {
             }
         }
         return store;
+    }
+
+    /** Passes over a tree that this program lacks, unless that would lose rows. */
+    private void skip(TableSnapshotReader.Tree tree, boolean isIndex) throws IOException {
+        readEntries(tree, (key, value) -> {
+            if (!isIndex) {
+                throw missing("table " + tree.description().name());
+            }
+        });
+    }
+
+    /** Passes on the entries of a tree, which is given up if it is on disk. */
+    private void readEntries(TableSnapshotReader.Tree tree, TableSnapshotReader.EntryConsumer consumer)
+            throws IOException {
+        if (!tree.isReference()) {
+            snapshot.readEntries(consumer);
+            return;
+        }
+        WritableTree stored = state.trees().create(new UndoLog());
+        snapshot.readReference(stored);
+        for (Iterator<ReadableTree.Entry> each = stored.iterator(new byte[0], null, false); each.hasNext(); ) {
+            ReadableTree.Entry entry = each.next();
+            consumer.accept(entry.key(), entry.value());
+        }
+        stored.clear();
     }
 
     private static IOException missing(String what) {
@@ -124,7 +155,7 @@ final class TableRestorer {
     }
 
     /** Compares the sum of the hashes of each index's entries with the sum that this program computes from the rows. */
-    private <V> void verifyIndexes(TableStore<?, V> table) throws IOException {
+    private <V> void verifyIndexes(RowStore<?, V> table) throws IOException {
         List<IndexStore<V>> indexes = table.indexes();
         if (indexes.isEmpty()) {
             return;

@@ -1,5 +1,7 @@
 package dev.huck.json;
 
+import dev.huck.btree.TreeFactory;
+import dev.huck.btree.TreeOwner;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.Snapshot;
@@ -16,9 +18,12 @@ import org.jspecify.annotations.Nullable;
  * A typed service with tables. If an earlier version had none, the state is saved in that version's form until the version rises, and
  * in both forms until its migrations have finished.
  */
-final class TableServiceMachine extends ServiceMachine {
+final class TableServiceMachine extends ServiceMachine implements TreeOwner {
     /** A longer write needs room in the heap before it is logged. */
     private static final int MAX_SHORT_WRITE_BYTES = 64 << 10;
+
+    /** The search for a row that differs makes commands wait, so it leaves out longer tables on disk. */
+    private static final int MAX_SEARCHED_ROWS_ON_DISK = 500_000;
 
     private final TableState tables;
     private final Object implementation;
@@ -164,7 +169,29 @@ final class TableServiceMachine extends ServiceMachine {
 
     @Override
     public Optional<String> locateDifference(StateChecksum own, StateChecksum other) {
-        return RowSums.locate(own, other, tables.fields().tables().values());
+        return RowSums.locate(
+                own,
+                other,
+                tables.fields().tables().values().stream()
+                        .filter(table ->
+                                !tables.trees().isOnDisk() || table.tree().size() <= MAX_SEARCHED_ROWS_ON_DISK)
+                        .toList());
+    }
+
+    @Override
+    public void useTrees(TreeFactory trees) {
+        executor.useTrees(trees);
+    }
+
+    @Override
+    public long programFingerprint() {
+        long constructors = CodeFingerprint.ofConstructors(implementation.getClass());
+        return constructors == 0 ? 0 : Hashes.of(constructors, Hashes.of(schema()));
+    }
+
+    @Override
+    public void releaseCaptures() {
+        tables.onChange();
     }
 
     @Override

@@ -1,13 +1,14 @@
 package dev.huck.json;
 
-import dev.huck.btree.ReadableBTree;
+import dev.huck.btree.CapturedTree;
+import dev.huck.btree.ReadableTree;
 import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.StateChecksum;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,9 @@ import java.util.zip.CRC32C;
 final class TableSnapshot implements Snapshot, ComparableState {
     /** As the length of a state in JSON, this is negative. */
     static final int MARKER = 0xFD68756B;
+
+    /** In a commit of tables on disk, this takes the place of a tree's first block, and a reference to the tree follows. */
+    static final int STORED = -1;
 
     private static final int BLOCK_BYTES = 64 << 10;
     private static final byte[] FIRST = {};
@@ -71,7 +75,12 @@ final class TableSnapshot implements Snapshot, ComparableState {
             byte[] firstMissing = store instanceof IndexStore<?> index ? index.firstMissing() : null;
             ByteWriter title = new ByteWriter().writeString(store.name());
             writeBlock((firstMissing == null ? title : title.writeArray(firstMissing)).toByteArray(), out);
-            writeEntries(store.tree(), out);
+            if (store.tree() instanceof CapturedTree tree && tree.isReference()) {
+                out.writeInt(STORED);
+                tree.writeReference(out);
+            } else {
+                writeEntries(store.tree(), out);
+            }
         }
     }
 
@@ -85,20 +94,34 @@ final class TableSnapshot implements Snapshot, ComparableState {
     }
 
     /** Writes blocks of entries, and then an empty block. */
-    private static void writeEntries(ReadableBTree tree, DataOutput out) throws IOException {
-        byte[][] next = {FIRST};
-        while (true) {
-            ByteWriter block = new ByteWriter();
-            tree.visit(next[0], (key, marked, bytes, offset, length) -> {
-                block.writeArray(key).writeLong(length).write(bytes, offset, length);
-                next[0] = key;
-                return block.length() < BLOCK_BYTES;
+    private static void writeEntries(ReadableTree tree, DataOutput out) throws IOException {
+        ByteWriter[] block = {new ByteWriter()};
+        try {
+            tree.visit(FIRST, (key, marked, bytes, offset, length) -> {
+                if (block[0].writeArray(key)
+                                .writeLong(length)
+                                .write(bytes, offset, length)
+                                .length()
+                        >= BLOCK_BYTES) {
+                    writeUnchecked(block[0], out);
+                    block[0] = new ByteWriter();
+                }
+                return true;
             });
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+        if (block[0].length() > 0) {
+            writeBlock(block[0].toByteArray(), out);
+        }
+        out.writeInt(0);
+    }
+
+    private static void writeUnchecked(ByteWriter block, DataOutput out) {
+        try {
             writeBlock(block.toByteArray(), out);
-            if (block.length() == 0) {
-                return;
-            }
-            next[0] = Arrays.copyOf(next[0], next[0].length + 1);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -130,7 +153,7 @@ final class TableSnapshot implements Snapshot, ComparableState {
             long keyHash = RowSums.hashOfKey(store, key);
             long hash = Hashes.of(keyHash, crc.getValue());
             part.add(hash);
-            if (store instanceof TableStore) {
+            if (store instanceof RowStore) {
                 sums.add(keyHash, hash);
             }
             return true;

@@ -1,5 +1,6 @@
 package dev.huck.json;
 
+import dev.huck.btree.WritableTree;
 import java.io.DataInput;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,8 +15,11 @@ final class TableSnapshotReader {
         void accept(byte[] key, byte[] value) throws IOException;
     }
 
-    /** @param firstMissing null unless this is an index that is being built */
-    record Tree(ServiceSchema.Stored description, byte @Nullable [] firstMissing) {}
+    /**
+     * @param firstMissing null unless this is an index that is being built
+     * @param isReference whether a reference follows in place of the entries
+     */
+    record Tree(ServiceSchema.Stored description, byte @Nullable [] firstMissing, boolean isReference) {}
 
     final int version;
     final int droppedVersion;
@@ -26,6 +30,9 @@ final class TableSnapshotReader {
 
     private final DataInput in;
     private int treesLeft;
+
+    /** The length of the current tree's first block. */
+    private int firstLength;
 
     TableSnapshotReader(DataInput in) throws IOException {
         this.in = in;
@@ -42,7 +49,11 @@ final class TableSnapshotReader {
     }
 
     private ByteReader readBlock() throws IOException {
-        return new ByteReader(JsonMachine.readGrowing(in, new byte[0], in.readInt()));
+        return readBlock(in.readInt());
+    }
+
+    private ByteReader readBlock(int length) throws IOException {
+        return new ByteReader(JsonMachine.readGrowing(in, new byte[0], length));
     }
 
     ServiceSchema.Stored describe(String name) throws IOException {
@@ -57,7 +68,7 @@ final class TableSnapshotReader {
         return new RowLayout(schema, version, isKey);
     }
 
-    /** Returns the next table, or after all tables the next index; null at the end. The caller must then {@link #readEntries}. */
+    /** Returns the next table, or after all tables the next index; null at the end. The caller must then read its entries or its reference. */
     @Nullable
     Tree nextTree() throws IOException {
         if (treesLeft == 0) {
@@ -65,11 +76,19 @@ final class TableSnapshotReader {
         }
         treesLeft--;
         ByteReader title = readBlock();
-        return new Tree(describe(title.readString()), title.hasRemaining() ? title.readArray() : null);
+        firstLength = in.readInt();
+        return new Tree(
+                describe(title.readString()),
+                title.hasRemaining() ? title.readArray() : null,
+                firstLength == TableSnapshot.STORED);
+    }
+
+    void readReference(WritableTree empty) throws IOException {
+        empty.readReference(in);
     }
 
     void readEntries(EntryConsumer consumer) throws IOException {
-        for (ByteReader block = readBlock(); block.hasRemaining(); block = readBlock()) {
+        for (ByteReader block = readBlock(firstLength); block.hasRemaining(); block = readBlock()) {
             while (block.hasRemaining()) {
                 consumer.accept(block.readArray(), block.readArray());
             }

@@ -1,7 +1,8 @@
 package dev.huck.json;
 
 import com.fasterxml.jackson.databind.JavaType;
-import dev.huck.btree.CopyOnWriteBTree;
+import dev.huck.btree.CapturedTree;
+import dev.huck.btree.TreeFactory;
 import dev.huck.raft.api.WriteContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -159,7 +160,7 @@ final class TableState {
         return Math.max(indexField.since(), fieldOf(index.table()).since());
     }
 
-    StateField fieldOf(TableStore<?, ?> table) {
+    StateField fieldOf(RowStore<?, ?> table) {
         return fields.tables().entrySet().stream()
                 .filter(each -> each.getValue() == table)
                 .findFirst()
@@ -205,10 +206,26 @@ final class TableState {
         });
     }
 
+    TreeFactory trees() {
+        return transaction.trees();
+    }
+
+    /** Gives the tables and indexes new trees, with the initial rows. */
+    void renewTrees() {
+        onChange();
+        fields.indexes().values().forEach(TreeStore::renewTree);
+        fields.tables().forEach((field, table) -> {
+            table.renewTree();
+            if (field.since() <= version()) {
+                table.reset();
+            }
+        });
+    }
+
     /** Takes over the header of a snapshot, whose tables the caller then loads. */
     void restore(int inUse, int dropped, long signalDue) {
         useVersion(inUse);
-        fields.tables().values().forEach(TableStore::clear);
+        fields.tables().values().forEach(RowStore::clear);
         dropRetired(dropped);
         fieldSignalDue = signalDue;
     }
@@ -220,7 +237,7 @@ final class TableState {
         if (droppedVersion >= tablesSince) {
             fields.former().forEach(field -> field.set(service, null));
             fields.tables().values().stream()
-                    .map(TableStore::formerMap)
+                    .map(RowStore::formerMap)
                     .filter(Objects::nonNull)
                     .forEach(Map::clear);
         }
@@ -258,7 +275,7 @@ final class TableState {
     /** Returns the current version, which the caller must release. */
     CapturedState capture() {
         if (captured == null) {
-            List<CopyOnWriteBTree.CapturedView> views = new ArrayList<>();
+            List<CapturedTree> views = new ArrayList<>();
             Map<TreeStore, TreeStore> stores = new HashMap<>();
             fields.tables().values().forEach(table -> table.capture(views, stores));
             captured = new CapturedState(service, copier, stores, timers.queue().capture(views), views);

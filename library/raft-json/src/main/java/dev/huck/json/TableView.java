@@ -20,19 +20,19 @@ import org.jspecify.annotations.Nullable;
 
 /** A table, or a range of it. */
 final class TableView<K, V> extends AbstractMap<K, V> implements Table<K, V> {
-    private final TableStore<K, V> store;
+    private final RowStore<K, V> store;
     private final KeyRange range;
 
-    TableView(TableStore<K, V> store) {
+    TableView(RowStore<K, V> store) {
         this(store, KeyRange.ALL);
     }
 
-    private TableView(TableStore<K, V> store, KeyRange range) {
+    private TableView(RowStore<K, V> store, KeyRange range) {
         this.store = store;
         this.range = range;
     }
 
-    TableStore<K, V> store() {
+    RowStore<K, V> store() {
         return store;
     }
 
@@ -75,6 +75,14 @@ final class TableView<K, V> extends AbstractMap<K, V> implements Table<K, V> {
     @Override
     public int size() {
         return store.rows().size(range);
+    }
+
+    /** On disk, the size of a range costs a scan. */
+    @Override
+    public boolean isEmpty() {
+        return range.equals(KeyRange.ALL)
+                ? size() == 0
+                : !store.rows().iterator(range).hasNext();
     }
 
     @Override
@@ -120,6 +128,11 @@ final class TableView<K, V> extends AbstractMap<K, V> implements Table<K, V> {
             }
 
             @Override
+            public boolean isEmpty() {
+                return TableView.this.isEmpty();
+            }
+
+            @Override
             public Spliterator<Entry<K, V>> spliterator() {
                 return Spliterators.spliteratorUnknownSize(iterator(), Spliterator.ORDERED | Spliterator.DISTINCT);
             }
@@ -138,6 +151,11 @@ final class TableView<K, V> extends AbstractMap<K, V> implements Table<K, V> {
             @Override
             public int size() {
                 return rows.size();
+            }
+
+            @Override
+            public boolean isEmpty() {
+                return TableView.this.isEmpty();
             }
 
             @Override

@@ -1,15 +1,22 @@
 package dev.huck.json;
 
+import dev.huck.btree.TreeOwner;
+import dev.huck.btree.stored.StoredTrees;
 import dev.huck.common.StandaloneWriteContext;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.SchemaAware;
+import dev.huck.raft.api.spi.Providers;
+import dev.huck.raft.api.spi.TableStore;
+import dev.huck.raft.api.spi.TableStoreProvider;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -37,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TestService<T> {
     private static final Instant DEFAULT_START = Instant.parse("2030-01-01T00:00:00Z");
+    private static final long STORE_MEMORY_BYTES = 32 << 20;
 
     private final Class<T> type;
     private final ServiceInterface service;
@@ -47,9 +55,9 @@ public final class TestService<T> {
     private long index;
     private long nanos;
 
-    private TestService(Class<T> type, T implementation, Instant start) {
+    private TestService(Class<T> type, ServiceMachine machine, Instant start) {
         this.type = type;
-        machine = (ServiceMachine) Machines.of(type, implementation);
+        this.machine = machine;
         machine.setPeerProtocol(ServiceTimers.DATES_PROTOCOL);
         service = ServiceInterface.of(type);
         nanos = Duration.between(Instant.EPOCH, start).toNanos();
@@ -89,7 +97,51 @@ public final class TestService<T> {
      * @return the running service
      */
     public static <T> TestService<T> of(Class<T> service, T implementation, Instant start) {
-        return new TestService<>(service, implementation, start);
+        return new TestService<>(service, (ServiceMachine) Machines.of(service, implementation), start);
+    }
+
+    /**
+     * Runs a test with the service's tables in the store on disk that is on the path, such as {@code dev.huck:tables-rocksdb}.
+     *
+     * @param service the interface
+     * @param implementation the initial state, which has tables
+     * @param folder an empty folder for the store, such as JUnit's {@code @TempDir}
+     * @param test gets the running service, whose store is closed afterwards
+     * @param <T> the interface
+     * @param <E> what the test throws
+     * @throws E if the test does
+     * @throws IOException if the store fails
+     */
+    public static <T, E extends Exception> void onDisk(Class<T> service, T implementation, Path folder, Test<T, E> test)
+            throws E, IOException {
+        ServiceMachine machine = (ServiceMachine) Machines.of(service, implementation);
+        if (!(machine instanceof TreeOwner tables)) {
+            throw new IllegalArgumentException("only a service with a Table can be on disk");
+        }
+        TableStoreProvider provider = Providers.choose(TableStoreProvider.class, TableStoreProvider::name, "");
+        // Without room for changes in the heap, each write reads what the earlier ones have changed from the store.
+        try (TableStore.Factory stores = provider.newFactory(STORE_MEMORY_BYTES);
+                StoredTrees trees = StoredTrees.open(stores.open(Files.createDirectories(folder)), () -> 0)) {
+            tables.useTrees(trees);
+            test.run(new TestService<>(service, machine, DEFAULT_START));
+        }
+    }
+
+    /**
+     * The body of a test for {@link #onDisk}.
+     *
+     * @param <T> the service's interface
+     * @param <E> what the test throws
+     */
+    @FunctionalInterface
+    public interface Test<T, E extends Exception> {
+        /**
+         * Runs the test.
+         *
+         * @param service the running service
+         * @throws E if the test does
+         */
+        void run(TestService<T> service) throws E;
     }
 
     /**

@@ -1,8 +1,8 @@
 package dev.huck.json;
 
-import dev.huck.btree.CopyOnWriteBTree;
-import dev.huck.btree.ReadableBTree;
-import dev.huck.btree.UndoLog;
+import dev.huck.btree.CapturedTree;
+import dev.huck.btree.ReadableTree;
+import dev.huck.btree.WritableTree;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.TimeCorrection;
@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The encoded form is: the length of the rest (4 bytes), the last id (8), {@link #singleTimerTicks} (4), and for each
  * timer its id (8; negated for a date), its time (8) and its command as in a log entry. While methods are refused, {@link #REFUSED_METHODS}, their
  * number (4) and their names come first. Beyond the limits, {@link #COUNTED} and the number of timers (4) take the place of the length,
- * and each command has its length (4) in front.
+ * and each command has its length (4) in front. In a commit of tables on disk, {@link #STORED} takes that place, and the size of the commands (8)
+ * and a reference to the tree take that of the timers.
  */
 final class TimerQueue {
     // The limits of a service without tables. They decide the outcome of logged writes, so changing them would change a
@@ -45,6 +46,7 @@ final class TimerQueue {
 
     private static final int REFUSED_METHODS = -1;
     private static final int COUNTED = -4;
+    private static final int STORED = -5;
 
     /** Precedes a refused method's name if timers may not call the method either. No command has a space in its name. */
     private static final String FOR_TIMERS = "timer ";
@@ -71,7 +73,7 @@ final class TimerQueue {
             return isDate ? Math.min(due, Long.MAX_VALUE - leadNanos) + leadNanos : due;
         }
 
-        private static Timer of(ReadableBTree.Entry entry) {
+        private static Timer of(ReadableTree.Entry entry) {
             ByteReader key = new ByteReader(entry.key());
             boolean isDate = key.readByte() == DATES[0];
             long due = key.readLong();
@@ -80,7 +82,7 @@ final class TimerQueue {
     }
 
     /** The pending timers, live or captured. */
-    record View(ReadableBTree tree) {
+    record View(ReadableTree tree) {
         /** Returns the timers with a delay and then those for a date, each kind in order. */
         Stream<Timer> stream() {
             return tree.stream(DELAYS, IDS).map(Timer::of);
@@ -89,11 +91,7 @@ final class TimerQueue {
 
     /** The queue at one log index, which any thread may read until it is released. */
     record Captured(
-            CopyOnWriteBTree.CapturedView tree,
-            long lastId,
-            int singleTimerTicks,
-            long commandBytes,
-            List<String> refusedMethods) {
+            CapturedTree tree, long lastId, int singleTimerTicks, long commandBytes, List<String> refusedMethods) {
         Stream<Timer> stream() {
             return new View(tree).stream();
         }
@@ -106,6 +104,14 @@ final class TimerQueue {
                     out.writeUTF(name);
                 }
             }
+            if (tree.isReference()) {
+                out.writeInt(STORED);
+                out.writeLong(lastId);
+                out.writeInt(singleTimerTicks);
+                out.writeLong(commandBytes);
+                tree.writeReference(out);
+                return;
+            }
             long count = tree.size() / 2;
             long length = HEADER_BYTES + TIMER_BYTES * count + commandBytes;
             boolean isCounted = length > MAX_LENGTH;
@@ -116,7 +122,7 @@ final class TimerQueue {
             out.writeLong(lastId);
             out.writeInt(singleTimerTicks);
             for (var each = tree.iterator(DELAYS, IDS, false); each.hasNext(); ) {
-                ReadableBTree.Entry entry = each.next();
+                ReadableTree.Entry entry = each.next();
                 Timer timer = Timer.of(entry);
                 out.writeLong(timer.isDate ? -timer.id : timer.id);
                 out.writeLong(timer.due);
@@ -128,8 +134,8 @@ final class TimerQueue {
         }
     }
 
-    private final UndoLog undoLog;
-    private final CopyOnWriteBTree tree;
+    private final Transaction transaction;
+    private final WritableTree tree;
     private final View view;
 
     /** The methods that have filled the queue, or added to the full queue. Empty while the queue has room. */
@@ -139,10 +145,15 @@ final class TimerQueue {
     private int singleTimerTicks;
     private long commandBytes;
 
-    TimerQueue(UndoLog undoLog) {
-        this.undoLog = undoLog;
-        tree = new CopyOnWriteBTree(undoLog);
+    TimerQueue(Transaction transaction) {
+        this.transaction = transaction;
+        tree = transaction.newTree();
         view = new View(tree);
+    }
+
+    /** Frees the space of a queue that is given up. */
+    void discard() {
+        tree.clear();
     }
 
     int size() {
@@ -184,7 +195,7 @@ final class TimerQueue {
     }
 
     private @Nullable Timer first(byte[] from, byte[] to) {
-        Iterator<ReadableBTree.Entry> entries = tree.iterator(from, to, false);
+        Iterator<ReadableTree.Entry> entries = tree.iterator(from, to, false);
         return entries.hasNext() ? Timer.of(entries.next()) : null;
     }
 
@@ -193,8 +204,8 @@ final class TimerQueue {
     }
 
     /** Captures the timers, and adds what must be released. */
-    View capture(List<CopyOnWriteBTree.CapturedView> views) {
-        CopyOnWriteBTree.CapturedView captured = tree.capture();
+    View capture(List<CapturedTree> views) {
+        CapturedTree captured = tree.capture();
         views.add(captured);
         return new View(captured);
     }
@@ -205,7 +216,7 @@ final class TimerQueue {
 
     /** Lets no delay count a jump of the time. */
     void moveDelays(TimeCorrection correction) {
-        CopyOnWriteBTree.CapturedView before = tree.capture();
+        CapturedTree before = tree.capture();
         before.stream(DELAYS, DATES)
                 .map(Timer::of)
                 .forEach(timer -> put(new Timer(timer.id, correction.move(timer.due), false, timer.command)));
@@ -284,14 +295,17 @@ final class TimerQueue {
     }
 
     private void beforeChange() {
+        transaction.requireRoom();
         long idBefore = lastId;
         long bytesBefore = commandBytes;
-        undoLog.onRollBack(
-                () -> {
-                    lastId = idBefore;
-                    commandBytes = bytesBefore;
-                },
-                0);
+        transaction
+                .undoLog()
+                .onRollBack(
+                        () -> {
+                            lastId = idBefore;
+                            commandBytes = bytesBefore;
+                        },
+                        0);
     }
 
     /** Adds a timer, or replaces the one with its id. */
@@ -305,7 +319,8 @@ final class TimerQueue {
         removeCommand(tree.getAndPut(keyOfId(timer.id), key));
         ByteBuffer command = ByteBuffer.allocate(timer.command.encodedLength());
         timer.command.encode(command);
-        tree.getAndPut(key, command.array());
+        tree.add(key, command.array());
+        transaction.count((long) MAX_OVERHEAD_BYTES + command.capacity());
         commandBytes += command.capacity();
     }
 
@@ -320,6 +335,7 @@ final class TimerQueue {
         beforeChange();
         byte[] key = tree.remove(keyOfId(id));
         removeCommand(key);
+        transaction.count(key == null ? 0 : MAX_OVERHEAD_BYTES);
         if (key != null && !hasReached(1)) {
             refusedMethods.clear();
         }
@@ -335,12 +351,17 @@ final class TimerQueue {
             }
             length = in.readInt();
         }
-        if (length != COUNTED && (length < HEADER_BYTES || length > MAX_LENGTH)) {
+        if (length != COUNTED && length != STORED && (length < HEADER_BYTES || length > MAX_LENGTH)) {
             throw new IOException("the saved timers are damaged: their length is " + length);
         }
         int count = length == COUNTED ? in.readInt() : 0;
         lastId = in.readLong();
         singleTimerTicks = in.readInt();
+        if (length == STORED) {
+            commandBytes = in.readLong();
+            tree.readReference(in);
+            return;
+        }
         try {
             for (; count > 0; count--) {
                 putSaved(

@@ -1,6 +1,5 @@
 package dev.huck.json;
 
-import dev.huck.btree.UndoLog;
 import dev.huck.raft.api.CommitPoint;
 import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.Snapshot;
@@ -35,8 +34,9 @@ final class TimerStorage {
 
     /** The timers and keys, and what they were saved in front of. */
     record Split<T>(TimerQueue timers, IdempotencyKeys keys, Migrations.Saved migrations, T rest) {
-        static <T> Split<T> empty(UndoLog undoLog, T rest) {
-            return new Split<>(new TimerQueue(undoLog), new IdempotencyKeys(), Migrations.Saved.NONE, rest);
+        static <T> Split<T> empty(Transaction transaction, T rest) {
+            return new Split<>(
+                    new TimerQueue(transaction), new IdempotencyKeys(transaction.trees()), Migrations.Saved.NONE, rest);
         }
     }
 
@@ -139,7 +139,7 @@ final class TimerStorage {
     }
 
     /** Reads the timers of a snapshot, if it has any. */
-    static Split<DataInput> split(DataInput snapshot, UndoLog undoLog) throws IOException {
+    static Split<DataInput> split(DataInput snapshot, Transaction transaction) throws IOException {
         InputStream in = snapshot instanceof InputStream stream ? stream : asStream(snapshot);
         for (int matched = 0; matched < MAGIC.length; matched++) {
             int next = in.read();
@@ -149,21 +149,22 @@ final class TimerStorage {
                     whole.unread(next);
                 }
                 whole.unread(MAGIC, 0, matched);
-                return Split.empty(undoLog, new DataInputStream(whole));
+                return Split.empty(transaction, new DataInputStream(whole));
             }
         }
-        return read(snapshot, undoLog);
+        return read(snapshot, transaction);
     }
 
-    private static Split<DataInput> read(DataInput in, UndoLog undoLog) throws IOException {
+    private static Split<DataInput> read(DataInput in, Transaction transaction) throws IOException {
         int next = in.readInt();
         Migrations.Saved migrations = Migrations.Saved.NONE;
         if (next == MIGRATIONS) {
             migrations = Migrations.Saved.read(in);
             next = in.readInt();
         }
-        IdempotencyKeys keys = next == KEYS ? IdempotencyKeys.read(in) : new IdempotencyKeys();
-        TimerQueue timers = new TimerQueue(undoLog);
+        IdempotencyKeys keys =
+                next == KEYS ? IdempotencyKeys.read(in, transaction.trees()) : new IdempotencyKeys(transaction.trees());
+        TimerQueue timers = new TimerQueue(transaction);
         timers.read(next == KEYS ? in.readInt() : next, in);
         return new Split<>(timers, keys, migrations, in);
     }
@@ -207,17 +208,17 @@ final class TimerStorage {
     }
 
     /** Reads the timers of a stored commit point, if it has any. */
-    static Split<CommitPoint> split(CommitPoint stored, UndoLog undoLog) throws IOException {
+    static Split<CommitPoint> split(CommitPoint stored, Transaction transaction) throws IOException {
         byte[] bytes = stored.nodeState();
         int end = bytes.length - Integer.BYTES;
         if (end < MAGIC.length || !Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
-            return Split.empty(undoLog, stored);
+            return Split.empty(transaction, stored);
         }
         if (ByteBuffer.wrap(bytes).getInt(end) != checksum(bytes)) {
             throw new IOException("its commit point is damaged");
         }
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes, MAGIC.length, end - MAGIC.length));
-        Split<DataInput> saved = read(in, undoLog);
+        Split<DataInput> saved = read(in, transaction);
         return new Split<>(
                 saved.timers(), saved.keys(), saved.migrations(), CommitPoint.of(stored.index(), in.readAllBytes()));
     }

@@ -1,6 +1,10 @@
 package dev.huck.json;
 
+import dev.huck.btree.CopyOnWriteBTree;
+import dev.huck.btree.TreeFactory;
 import dev.huck.btree.UndoLog;
+import dev.huck.btree.WritableTree;
+import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.WriteContext;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -27,10 +31,20 @@ final class Transaction {
     /** A call that reads more ranges waits for their whole tables. */
     private static final int MAX_TOPICS = 64;
 
+    /**
+     * What one write may store and delete. A node with tables on disk holds that in its heap, and a node with tables in the heap must
+     * decide alike. Changing this number would change a replay.
+     */
+    static final int MAX_CHANGED_BYTES = 32 << 20;
+
+    private static final String TOO_LARGE = "TOOBIG this write changes more than " + (MAX_CHANGED_BYTES >> 20)
+            + " MiB of rows, index entries and timers; nothing was done: change fewer at once";
+
     private static final byte[] WHOLE_TREE = {};
 
     private final UndoLog undoLog = new UndoLog();
     private final Set<ByteBuffer> signalled = new HashSet<>();
+    private TreeFactory trees = TreeFactory.HEAP;
     private int version = 1;
     private boolean isWriting;
 
@@ -40,7 +54,23 @@ final class Transaction {
     /** Null unless the running call may wait. */
     private @Nullable Set<ByteBuffer> topicsRead;
 
-    private @Nullable RefusalException refusal;
+    private @Nullable CommandException refusal;
+
+    /** What the running write has changed so far; -1 unless it has a limit. */
+    private long changedBytes = -1;
+
+    TreeFactory trees() {
+        return trees;
+    }
+
+    void useTrees(TreeFactory factory) {
+        trees = factory;
+    }
+
+    /** Creates a tree whose changes this transaction undoes. */
+    WritableTree newTree() {
+        return trees.create(undoLog);
+    }
 
     UndoLog undoLog() {
         return undoLog;
@@ -66,6 +96,7 @@ final class Transaction {
 
     void begin(WriteContext context, boolean mayWait) {
         isWriting = true;
+        changedBytes = 0;
         undoLog.begin();
         undoLog.onRollBack(context.savepoint(), 0);
         signals = context.isAwaited(ANY_CALL) ? context : null;
@@ -87,6 +118,7 @@ final class Transaction {
         signals = null;
         topicsRead = null;
         refusal = null;
+        changedBytes = -1;
         signalled.clear();
     }
 
@@ -97,7 +129,29 @@ final class Transaction {
         return exception;
     }
 
+    /** Counts an entry of a tree that the running write stores, or with only its key, deletes. */
+    void count(long bytes) {
+        if (changedBytes >= 0) {
+            changedBytes += CopyOnWriteBTree.ENTRY_OVERHEAD_BYTES + bytes;
+        }
+    }
+
+    /** Whether a step of a migration should leave the further rows to the next step. */
+    boolean isLarge() {
+        return changedBytes > MAX_CHANGED_BYTES / 8;
+    }
+
+    /** Ends a write that has changed too much, even if the method catches the exception. Call before each change. */
+    void requireRoom() {
+        if (changedBytes > MAX_CHANGED_BYTES) {
+            refusal = refusal == null ? new CommandException(TOO_LARGE) : refusal;
+            throw refusal;
+        }
+    }
+
     void requireNotAborted() {
+        trees.requireIntact();
+        requireRoom();
         if (refusal != null) {
             throw refusal;
         }

@@ -1,8 +1,10 @@
 package dev.huck.json;
 
 import com.fasterxml.jackson.databind.JavaType;
+import dev.huck.btree.CapturedTree;
 import dev.huck.btree.CopyOnWriteBTree;
-import dev.huck.btree.ReadableBTree;
+import dev.huck.btree.ReadableTree;
+import dev.huck.btree.WritableTree;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -11,11 +13,11 @@ import org.jspecify.annotations.Nullable;
  * The tree of a table or an index. Until {@link Machines#of} has seen its field, it has no declared types, and takes the type of its
  * keys from the first key. A capture is thread-safe, and can't be changed.
  */
-abstract sealed class TreeStore permits TableStore, IndexStore {
+abstract sealed class TreeStore permits RowStore, IndexStore {
     private String name = "";
     private long nameHash;
     private @Nullable BinaryCodec keyCodec;
-    private ReadableBTree tree = new CopyOnWriteBTree();
+    private ReadableTree tree = new CopyOnWriteBTree();
 
     /** Null before the field is known, and in a capture. */
     private @Nullable Transaction transaction;
@@ -23,8 +25,8 @@ abstract sealed class TreeStore permits TableStore, IndexStore {
     TreeStore() {}
 
     /** Captures another store, and adds the view that must be released. */
-    TreeStore(TreeStore live, List<CopyOnWriteBTree.CapturedView> views) {
-        CopyOnWriteBTree.CapturedView view = live.liveTree().capture();
+    TreeStore(TreeStore live, List<CapturedTree> views) {
+        CapturedTree view = live.liveTree().capture();
         views.add(view);
         name = live.name;
         nameHash = live.nameHash;
@@ -38,7 +40,13 @@ abstract sealed class TreeStore permits TableStore, IndexStore {
         nameHash = Hashes.of(fieldName);
         keyCodec = BinaryCodecs.forKey(keyType);
         transaction = owner;
-        tree = new CopyOnWriteBTree(owner.undoLog());
+        tree = owner.newTree();
+    }
+
+    /** Replaces the tree by an empty one from the transaction's current factory. */
+    final void renewTree() {
+        liveTree().clear();
+        tree = Objects.requireNonNull(transaction).newTree();
     }
 
     final String name() {
@@ -53,12 +61,12 @@ abstract sealed class TreeStore permits TableStore, IndexStore {
         return transaction;
     }
 
-    final ReadableBTree tree() {
+    final ReadableTree tree() {
         return tree;
     }
 
-    final CopyOnWriteBTree liveTree() {
-        if (tree instanceof CopyOnWriteBTree live) {
+    final WritableTree liveTree() {
+        if (tree instanceof WritableTree live) {
             return live;
         }
         throw new IllegalStateException("a @Read can't change the table " + name + ": mark the method @Write");
@@ -82,11 +90,18 @@ abstract sealed class TreeStore permits TableStore, IndexStore {
     }
 
     /** Returns the tree for a read of a range, on which a waiting call then depends. */
-    ReadableBTree read(KeyRange range) {
+    ReadableTree read(KeyRange range) {
         if (transaction != null) {
             transaction.onRead(this, range);
         }
         return tree;
+    }
+
+    /** See {@link Transaction#count}. */
+    final void count(long bytes) {
+        if (transaction != null) {
+            transaction.count(bytes);
+        }
     }
 
     final void onChange(byte[] key) {

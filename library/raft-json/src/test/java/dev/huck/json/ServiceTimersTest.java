@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.btree.UndoLog;
 import dev.huck.common.StandaloneWriteContext;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -319,7 +318,7 @@ class ServiceTimersTest {
     @Test
     void fullQueueRefusesATimerUntilOneIsRemoved() {
         for (Command command : List.of(Command.of("a"), Command.of("a", new byte[1 << 20]))) {
-            TimerQueue queue = new TimerQueue(new UndoLog());
+            TimerQueue queue = new TimerQueue(new Transaction());
             int room = Math.min(TimerQueue.MAX_TIMERS, TimerQueue.MAX_COMMAND_BYTES / command.encodedLength());
             for (int i = 0; i < room; i++) {
                 queue.add(0, command);
@@ -371,7 +370,7 @@ class ServiceTimersTest {
         write(() -> noteAfter(1, ""));
         for (int length = 0; length < 16; length++) {
             byte[] data = Arrays.copyOf(saved(machine.snapshot()), length);
-            var split = TimerStorage.split(new DataInputStream(new ByteArrayInputStream(data)), new UndoLog());
+            var split = TimerStorage.split(new DataInputStream(new ByteArrayInputStream(data)), new Transaction());
             assertArrayEquals(data, ((DataInputStream) split.rest()).readAllBytes());
         }
     }

@@ -65,10 +65,10 @@ public interface MemoryAccount {
     }
 
     /**
-     * Returns the write that tells all replicas whether the leader's heap is full, for a state machine that then undoes the writes
+     * Returns the write that tells all replicas whether the leader's heap or disk is full, for a state machine that then undoes the writes
      * which add data. Called on the leader's state machine thread.
      *
-     * @param isFull whether the heap is full now
+     * @param isFull whether one of them is full now
      * @return empty if the replicas know that already, and by default
      */
     default Optional<Command> reportFullHeap(boolean isFull) {

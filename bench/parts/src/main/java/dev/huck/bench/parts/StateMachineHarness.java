@@ -1,5 +1,6 @@
 package dev.huck.bench.parts;
 
+import dev.huck.btree.TreeFactory;
 import dev.huck.common.SharedBudget;
 import dev.huck.example.clone.CloneMachine;
 import dev.huck.raft.api.Command;
@@ -37,7 +38,7 @@ final class StateMachineHarness {
             null,
             new PendingSignals(topic -> false),
             new PendingMessages(message -> false, new SharedBudget(0)),
-            ReplicatedFeed::new);
+            () -> new ReplicatedFeed(TreeFactory.HEAP));
     private final ExactlyOneReplyGuard discardedReply = new ExactlyOneReplyGuard(() -> {});
     private final StateDigest digest = new StateDigest();
     private long index;

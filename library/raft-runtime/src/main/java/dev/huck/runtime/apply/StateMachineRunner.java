@@ -24,6 +24,7 @@ import dev.huck.runtime.machine.FailedStepCommand;
 import dev.huck.runtime.machine.FailedWrites;
 import dev.huck.runtime.machine.InternalLogCommands;
 import dev.huck.runtime.machine.ReplicatedState;
+import dev.huck.runtime.machine.TableStoreMonitor;
 import dev.huck.runtime.message.DigestMessage;
 import dev.huck.runtime.metrics.ClientCounters;
 import dev.huck.runtime.process.ProcessResources;
@@ -349,6 +350,11 @@ public final class StateMachineRunner implements RequestOutcomes {
 
     public boolean isOnDisk() {
         return state.disk() != null;
+    }
+
+    /** Returns null unless tables are on disk. Thread-safe. */
+    public @Nullable TableStoreMonitor tableStore() {
+        return state.tableStore();
     }
 
     /** Runs a task on the state machine thread after a delay. */

@@ -13,6 +13,7 @@ import dev.huck.runtime.group.directory.ShardTable;
 import dev.huck.runtime.logging.EngineLogger;
 import dev.huck.runtime.machine.MachineSource;
 import dev.huck.runtime.process.ProductionEnvironment;
+import dev.huck.runtime.process.TableStores;
 import dev.huck.runtime.snapshot.file.BackupFile;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -38,6 +39,7 @@ public record GroupBackupLoader(
         BooleanSupplier isCancelled) {
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
     private static final String SCRATCH_FOLDER = "snapshots.group";
+    private static final long SCRATCH_MEMORY_BYTES = 32 << 20;
 
     /**
      * Stores the backup for the replica with a number. Blocks.
@@ -70,8 +72,9 @@ public record GroupBackupLoader(
         FileSystemDisk.deleteAll(work);
         try {
             BackupPath backup;
-            try (ProductionEnvironment environment = new ProductionEnvironment(
-                            Options.builder().directory(work).build(), cause -> {});
+            Options.Builder scratch = Options.builder().directory(work).tableStoreMemoryBytes(SCRATCH_MEMORY_BYTES);
+            TableStores.chosenBy(options).ifPresent(scratch::tableStore);
+            try (ProductionEnvironment environment = new ProductionEnvironment(scratch.build(), cause -> {});
                     MachineSource machines = MachineSource.open(kind, environment)) {
                 backup = path.isDirectory()
                         ? new ArchiveReplay(ArchiveFolder.list(path), source.before())

@@ -22,11 +22,15 @@ final class FeedCommands {
     private static final int DEFAULT_COUNT = 100;
     private static final int MAX_NAME_BYTES = 200;
     private static final long MIN_RETENTION_BYTES = 1 << 10;
-    private static final long MAX_RETENTION_BYTES =
+
+    /** A snapshot counts the events in 31 bits, and each takes at least 64 bytes. */
+    private static final long MAX_RETENTION_BYTES = 100L << 30;
+
+    private static final long MAX_HEAP_RETENTION_BYTES =
             Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 4);
 
     /** While a state on disk commits, the heap has up to seven copies of the events. */
-    private static final long MAX_DISK_STATE_RETENTION_BYTES = MAX_RETENTION_BYTES / 8;
+    private static final long MAX_DISK_STATE_RETENTION_BYTES = MAX_HEAP_RETENTION_BYTES / 8;
 
     private FeedCommands() {}
 
@@ -74,10 +78,14 @@ final class FeedCommands {
     }
 
     private static void retain(GroupChannel client, Command command) {
+        boolean hasTablesOnDisk = client.runner().tableStore() != null;
         if (command.integer(2) > MAX_DISK_STATE_RETENTION_BYTES
                 && client.context().machine().capability(DiskState.class).isPresent()) {
             throw new CommandException("ERR a state on disk copies its events at each commit, so it retains at most "
                     + MAX_DISK_STATE_RETENTION_BYTES + " bytes (1/32 of the heap, and at most 128 MiB)");
+        } else if (command.integer(2) > MAX_HEAP_RETENTION_BYTES && !hasTablesOnDisk) {
+            throw new CommandException("ERR the retention can be at most " + MAX_HEAP_RETENTION_BYTES
+                    + " bytes (a quarter of the heap, and at most 1 GiB), unless the tables are on disk");
         }
         write(client, command);
     }
@@ -167,9 +175,8 @@ final class FeedCommands {
     private static void checkRetention(Command command) {
         long bytes = command.string(2).matches("\\d{1,18}") ? command.integer(2) : 0;
         if (bytes < MIN_RETENTION_BYTES || bytes > MAX_RETENTION_BYTES) {
-            throw new CommandException(
-                    "ERR the retention must be a number of bytes, without a unit, from " + MIN_RETENTION_BYTES + " to "
-                            + MAX_RETENTION_BYTES + " (a quarter of the heap, and at most 1 GiB)");
+            throw new CommandException("ERR the retention must be a number of bytes, without a unit, from "
+                    + MIN_RETENTION_BYTES + " to " + MAX_RETENTION_BYTES);
         }
     }
 }

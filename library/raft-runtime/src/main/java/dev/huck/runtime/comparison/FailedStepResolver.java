@@ -153,7 +153,7 @@ public final class FailedStepResolver {
             firstUncompleted = step;
         }
         Policy policy = policies.of(step);
-        boolean isError = FailureCauses.mayBeCommand(thrown, state.disk() != null);
+        boolean isError = FailureCauses.mayBeCommand(thrown, state.hasOwnStore());
         if (policy == Policy.TRIAL && (isError || fault.isCompletedTrial())) {
             PendingDecision tried = new PendingDecision(step, isError ? thrown : null);
             tried.isAfterTrial = true;

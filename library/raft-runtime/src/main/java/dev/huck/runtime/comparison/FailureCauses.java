@@ -1,5 +1,6 @@
 package dev.huck.runtime.comparison;
 
+import dev.huck.btree.stored.TableStoreError;
 import java.io.CharConversionException;
 import java.io.IOError;
 import java.io.IOException;
@@ -16,7 +17,7 @@ final class FailureCauses {
     private FailureCauses() {}
 
     /** Whether the members may drop the step. They never do for a disk or a full heap, which would fail the following steps too. */
-    static boolean mayBeCommand(Throwable failure, boolean hasStateOnDisk) {
+    static boolean mayBeCommand(Throwable failure, boolean hasOwnStore) {
         if (failure instanceof OutOfMemoryError) {
             Runtime heap = Runtime.getRuntime();
             // The JVM has just collected the garbage.
@@ -24,9 +25,9 @@ final class FailureCauses {
                     || (String.valueOf(failure.getMessage()).startsWith("Java heap space")
                             && heap.totalMemory() - heap.freeMemory() < heap.maxMemory() / 4);
         } else if (failure instanceof IOException || failure instanceof UncheckedIOException) {
-            return hasStateOnDisk ? isAboutData(failure) : !isAboutDisk(failure);
+            return hasOwnStore ? isAboutData(failure) : !isAboutDisk(failure);
         }
-        return failure instanceof Error;
+        return failure instanceof Error && !(failure instanceof TableStoreError);
     }
 
     /** Whether a silent member may have completed a step that has failed like this on a large stack. */

@@ -48,8 +48,9 @@ public final class StateCopier {
     /** Like {@link #keepCopy}, before a rebuild that must start from before an index. */
     void keepCopyBeforeRebuild(long index) {
         DiskStateKeeper disk = state.disk();
-        if (disk != null && disk.committedIndex() < index) {
-            // A store's snapshot needs a commit, which would replace the commit from which the state is rebuilt.
+        if (disk != null && state.hasOwnStore() && disk.committedIndex() < index) {
+            // The snapshot of a machine's own store needs a commit, which would replace the commit from which the state
+            // is rebuilt.
             status.onCopy(null);
         } else {
             keepCopy(state.index());
@@ -58,7 +59,7 @@ public final class StateCopier {
 
     private @Nullable String write() throws IOException {
         DiskStateKeeper disk = state.disk();
-        if (disk != null) {
+        if (disk != null && state.hasOwnStore()) {
             disk.cancelCheckpoint();
             state.commit();
         }

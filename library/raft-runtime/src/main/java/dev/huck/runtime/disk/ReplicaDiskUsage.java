@@ -5,6 +5,7 @@ import dev.huck.runtime.snapshot.file.SnapshotWriteListener;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks the space that one replica's log and snapshots take, for the node's {@link DiskBudget}. Thread-safe. */
@@ -29,6 +30,8 @@ public final class ReplicaDiskUsage implements SnapshotWriteListener {
     /** How much of the last snapshot was written before the disk was full; 0 once a snapshot has been saved. */
     private volatile long abandonedBytes;
 
+    private volatile LongSupplier storeSpareBytes = () -> 0;
+
     ReplicaDiskUsage(DiskBudget budget) {
         this.budget = budget;
     }
@@ -43,6 +46,11 @@ public final class ReplicaDiskUsage implements SnapshotWriteListener {
         snapshots = replicaSnapshots;
         bytesSinceSnapshot.set(logBytes.get());
         replicaSnapshots.setWriteListener(this);
+    }
+
+    /** Sets how much free space the replica's store on disk needs in place of the next snapshot. */
+    public void reserveForStore(LongSupplier bytes) {
+        storeSpareBytes = bytes;
     }
 
     /** Records a write to the log. */
@@ -132,7 +140,7 @@ public final class ReplicaDiskUsage implements SnapshotWriteListener {
     /** Estimates how much more space the next snapshot needs. Each byte of the log may have added a byte of data. */
     long nextSnapshotBytes() {
         if (log().isStateOnDisk()) {
-            return 0;
+            return storeSpareBytes.getAsLong();
         }
         long saved = savedBytes;
         long growth = saved < 0 ? bytesSinceSnapshot() : Math.min(bytesInNextSnapshot, logBytes());

@@ -109,6 +109,11 @@ public interface NodeEnvironment extends AutoCloseable {
         throw new IOException("this environment has no folder for a state on disk");
     }
 
+    /** Returns the folder for tables on disk; null if tables neither are nor belong there. */
+    default @Nullable TableStoreFolder tableStore() throws IOException {
+        return null;
+    }
+
     /**
      * @return a meter for disk space; empty if there is no disk that can become full
      */

@@ -10,6 +10,7 @@ import dev.huck.runtime.engine.ClusterAdmin;
 import dev.huck.runtime.env.ReplicaIdentity;
 import dev.huck.runtime.machine.RestoreHold;
 import dev.huck.runtime.machine.StuckCommandDetector;
+import dev.huck.runtime.machine.TableStoreMonitor;
 import dev.huck.runtime.memory.HeapMonitor;
 import dev.huck.runtime.metrics.LatencyHistogram;
 import dev.huck.runtime.process.ProblemSources;
@@ -71,6 +72,16 @@ public final class StorageProblems {
         }
         // One group may be on a slow disk of its own, among many fast ones.
         addSlowSyncs(host, host.metrics()::syncs, "the log of " + group);
+        TableStoreMonitor tables = runner.tableStore();
+        if (tables != null) {
+            problems.add(
+                    Kind.STORE_STALLED,
+                    self -> tables.hasStalled()
+                            ? "On node " + self + ", the table store of " + group
+                                    + " has made writes wait within the last minute,"
+                                    + " because it can't keep up: give the node more --table-store-memory, a faster disk or more cores."
+                            : null);
+        }
         problems.add(Kind.FEED, self -> {
             String consumer = runner.feedReader().laggingConsumer();
             return consumer == null

@@ -1,11 +1,15 @@
 package dev.huck.runtime.machine;
 
+import dev.huck.btree.TreeFactory;
+import dev.huck.btree.stored.TableStoreError;
 import dev.huck.raft.api.CommitPoint;
 import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.spi.CorruptTableStoreException;
 import dev.huck.runtime.logging.EngineLogger;
+import dev.huck.runtime.program.AddedState;
 import dev.huck.runtime.snapshot.file.CorruptSnapshotException;
 import dev.huck.runtime.snapshot.file.SnapshotStore;
 import dev.huck.runtime.snapshot.file.SnapshotStore.SnapshotInfo;
@@ -13,10 +17,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -42,10 +48,15 @@ public final class DiskStateKeeper {
     /** Commits that are due by time take at most this fraction of the state machine thread. */
     private static final int TIMED_COMMIT_SHARE = 10;
 
-    /** Restores the snapshots, because it may be a wrapper of the store that adds something to them. */
-    private final Machine machine;
+    /** The machine restores the snapshots, because it may be a wrapper of the store that adds something to them. */
+    private final Supplier<Machine> machine;
 
     private final DiskState store;
+
+    // Both are null if the state machine has a store of its own.
+    private final @Nullable TablesOnDisk tables;
+    private final @Nullable TableStoreMonitor monitor;
+
     private final Path folder;
     private final LongSupplier nanoTime;
     private CommitPoint committed;
@@ -54,8 +65,9 @@ public final class DiskStateKeeper {
     private long uncommittedBytes;
     private long uncommittedSince;
     private @Nullable CancellableSnapshot checkpoint;
-    private Consumer<HuckException> failureHandler = failure -> {};
-    private @Nullable HuckException failure;
+    private Runnable commitListener = () -> {};
+    private volatile Consumer<HuckException> failureHandler = failure -> {};
+    private volatile @Nullable HuckException failure;
     private boolean isClosed;
 
     @FunctionalInterface
@@ -64,15 +76,29 @@ public final class DiskStateKeeper {
     }
 
     private DiskStateKeeper(
-            Machine machine, DiskState store, Path folder, LongSupplier nanoTime, CommitPoint committed) {
+            Supplier<Machine> machine, DiskState store, Path folder, LongSupplier nanoTime, CommitPoint committed) {
         this.machine = machine;
         this.store = store;
         this.folder = folder;
         this.nanoTime = nanoTime;
         this.committed = committed;
+        tables = store instanceof TablesOnDisk own ? own : null;
+        monitor = tables == null ? null : new TableStoreMonitor(tables.trees()::statistics, nanoTime);
+        if (tables != null) {
+            tables.onFailure(cause -> fail("read or written", cause));
+        }
     }
 
     static DiskStateKeeper open(Machine machine, DiskState store, Path folder, LongSupplier nanoTime) {
+        return open(store, () -> machine, folder, nanoTime);
+    }
+
+    static DiskStateKeeper open(TablesOnDisk tables, Path folder, LongSupplier nanoTime) {
+        return open(tables, tables::machine, folder, nanoTime);
+    }
+
+    private static DiskStateKeeper open(
+            DiskState store, Supplier<Machine> machine, Path folder, LongSupplier nanoTime) {
         try {
             return new DiskStateKeeper(
                     machine, store, folder, nanoTime, store.open(folder).orElse(NO_STATE));
@@ -88,6 +114,30 @@ public final class DiskStateKeeper {
                 "MACHINE the state in " + folder + " can't be opened, and is left unchanged: " + cause
                         + ". If it is damaged and other nodes have the data, move the folder away and start again",
                 cause);
+    }
+
+    /** Returns the state machine that uses the store. With tables, each {@link #load} replaces it. */
+    Machine machine() {
+        return machine.get();
+    }
+
+    @Nullable
+    TablesOnDisk tables() {
+        return tables;
+    }
+
+    /** Returns null if the state machine has a store of its own. Thread-safe. */
+    public @Nullable TableStoreMonitor tableStore() {
+        return monitor;
+    }
+
+    /** Returns what the uncommitted changes of tables take in the heap. */
+    long changedBytes() {
+        return tables == null ? 0 : tables.trees().changedBytes();
+    }
+
+    private TreeFactory trees() {
+        return tables == null ? TreeFactory.HEAP : tables.trees();
     }
 
     /** Refuses to start a node that has no identity on top of a state, which may be the only copy of the data. */
@@ -126,7 +176,7 @@ public final class DiskStateKeeper {
         if (committedIndex() > 0) {
             EngineState state;
             try {
-                state = EngineState.decode(committed);
+                state = EngineState.decode(committed, null);
             } catch (IOException e) {
                 throw unusable(folder, e);
             }
@@ -137,6 +187,11 @@ public final class DiskStateKeeper {
     /** Sets the handler that stops the node when the store fails. */
     public void onFailure(Consumer<HuckException> handler) {
         failureHandler = handler;
+    }
+
+    /** Sets what runs after each commit, which may have taken disk space. */
+    public void onCommit(Runnable listener) {
+        commitListener = listener;
     }
 
     /** Returns the index up to which the state is durable; 0 if there is no state. */
@@ -152,6 +207,15 @@ public final class DiskStateKeeper {
      */
     EngineState load(SnapshotStore snapshots, BiConsumer<SnapshotInfo, ReplicatedClientState> onClients)
             throws IOException {
+        try {
+            return loadNewest(snapshots, onClients);
+        } catch (TableStoreError e) {
+            throw Objects.requireNonNullElse(failure, new HuckException.Stopped("ERR the node has stopped"));
+        }
+    }
+
+    private EngineState loadNewest(SnapshotStore snapshots, BiConsumer<SnapshotInfo, ReplicatedClientState> onClients)
+            throws IOException {
         while (true) {
             SnapshotInfo full = snapshots.newestWithData();
             long start = Math.max(
@@ -159,12 +223,15 @@ public final class DiskStateKeeper {
             discardMarkersAfter(start, snapshots);
             if (start > 0 && start == committedIndex()) {
                 run("rolled back", store::rollback);
-                return EngineState.decode(committed);
+                if (tables != null) {
+                    tables.restoreCommit();
+                }
+                return EngineState.decode(committed, trees());
             }
             clear();
             if (full == null) {
                 commit(NO_STATE);
-                return EngineState.initial();
+                return EngineState.initial(trees());
             }
             try {
                 return install(full, snapshots, onClients);
@@ -180,12 +247,17 @@ public final class DiskStateKeeper {
             throws IOException {
         List<ReplicatedClientState> clients = new ArrayList<>();
         snapshots.restore(full, in -> {
-            clients.add(ReplicatedClientState.read(in));
+            clients.add(ReplicatedClientState.read(in, trees()));
             onClients.accept(full, clients.get(0));
-            machine.restore(in);
+            machine().restore(in);
         });
         EngineState state =
                 new EngineState(full.position(), full.configuration(), full.stamp(), full.digest(), clients.get(0));
+        if (tables != null) {
+            // A commit saves what the version in use has.
+            AddedState.setVersion(
+                    machine(), state.configuration(), state.clients().schemas());
+        }
         commit(state);
         return state;
     }
@@ -226,6 +298,7 @@ public final class DiskStateKeeper {
         uncommittedBytes += entryBytes;
         // A commit rewrites the whole session table, so the interval grows with the size of that table.
         return uncommittedBytes >= Math.max(Math.min(MAX_UNCOMMITTED_BYTES, maxBytes), committedBytes)
+                || (tables != null && tables.trees().isCommitDue())
                 || (isDueByTime
                         && now - uncommittedSince >= Math.max(MAX_UNCOMMITTED_NANOS, TIMED_COMMIT_SHARE * commitNanos));
     }
@@ -234,7 +307,11 @@ public final class DiskStateKeeper {
     void commit(EngineState state) throws IOException {
         if (state.position().index() > committedIndex()) {
             long start = nanoTime.getAsLong();
-            commit(state.encode());
+            if (tables == null) {
+                commit(state.encode());
+            } else {
+                tables.trees().saveReferences(() -> commit(state.encode()));
+            }
             commitNanos = nanoTime.getAsLong() - start;
         }
     }
@@ -249,6 +326,7 @@ public final class DiskStateKeeper {
         committed = point;
         committedBytes = point.nodeState().length;
         uncommittedBytes = 0;
+        commitListener.run();
     }
 
     /** After a failed sync, a store may report data as durable that is not. So the first failure ends its use. */
@@ -256,18 +334,32 @@ public final class DiskStateKeeper {
         if (isClosed) {
             throw new HuckException.Stopped("ERR the node has stopped");
         }
-        if (failure != null) {
-            throw failure;
+        HuckException earlier = failure;
+        if (earlier != null) {
+            throw earlier;
         }
         try {
             operation.run();
         } catch (IOException | RuntimeException e) {
-            HuckException failed = new HuckException.StorageFailed(
-                    "ERR the state in " + folder + " can't be " + participle + ": " + e, e);
-            failure = failed;
-            failureHandler.accept(failed);
-            throw failed;
+            throw fail(participle, e);
+        } catch (TableStoreError e) {
+            throw Objects.requireNonNull(failure);
         }
+    }
+
+    /** Thread-safe, and takes no lock, because a snapshot may fail while another thread waits for its end. */
+    private HuckException fail(String participle, Exception cause) {
+        String advice = cause instanceof CorruptTableStoreException
+                ? ". Start the node again: it then gets the data from the other nodes"
+                : "";
+        HuckException failed = new HuckException.StorageFailed(
+                "ERR the state in " + folder + " can't be " + participle + ": " + cause + advice, cause);
+        failure = failed;
+        if (tables != null) {
+            tables.onFailed(cause);
+        }
+        failureHandler.accept(failed);
+        return failed;
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.huck.runtime.machine;
 
+import dev.huck.btree.TreeFactory;
 import dev.huck.raft.api.CommitPoint;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.runtime.cluster.Configuration;
@@ -11,6 +12,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the engine keeps beside the state machine, at one entry.
@@ -28,8 +30,8 @@ public record EngineState(
     private static final byte FORMAT = 1;
 
     /** Returns the state before the first entry. */
-    static EngineState initial() {
-        return new EngineState(LogPosition.START, Configuration.EMPTY, 0, 0, new ReplicatedClientState());
+    static EngineState initial(TreeFactory trees) {
+        return new EngineState(LogPosition.START, Configuration.EMPTY, 0, 0, new ReplicatedClientState(trees));
     }
 
     CommitPoint encode() throws IOException {
@@ -48,7 +50,8 @@ public record EngineState(
         return CommitPoint.of(position.index(), Checksums.putTrailer(bytes.toByteArray()));
     }
 
-    static EngineState decode(CommitPoint point) throws IOException {
+    /** @param trees null to leave out the events of the feed */
+    static EngineState decode(CommitPoint point, @Nullable TreeFactory trees) throws IOException {
         byte[] encoded = point.nodeState();
         if (!Checksums.hasValidTrailer(encoded)) {
             throw new IOException("its commit point is damaged");
@@ -64,6 +67,6 @@ public record EngineState(
         long stamp = in.readLong();
         long digest = in.readLong();
         Configuration configuration = ConfigurationCodec.decode(ByteBuffer.wrap(in.readNBytes(in.readInt())));
-        return new EngineState(position, configuration, stamp, digest, ReplicatedClientState.read(in));
+        return new EngineState(position, configuration, stamp, digest, ReplicatedClientState.read(in, trees));
     }
 }

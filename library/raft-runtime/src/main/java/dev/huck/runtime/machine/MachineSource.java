@@ -1,22 +1,27 @@
 package dev.huck.runtime.machine;
 
+import dev.huck.btree.TreeFactory;
+import dev.huck.btree.TreeOwner;
 import dev.huck.common.MachineWrappers;
 import dev.huck.raft.api.DiskState;
+import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.runtime.env.NodeEnvironment;
+import dev.huck.runtime.env.TableStoreFolder;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Supplies a node's state machines: a new instance each time if the state is in the heap, and always the same, open
- * instance if the state is on disk.
+ * Supplies a node's state machines: a new instance each time if the state is in the heap, and the one that uses the store if the state is on
+ * disk.
  */
 public final class MachineSource implements Supplier<Machine>, Closeable {
     private final Supplier<? extends Machine> supplier;
     private final @Nullable DiskStateKeeper disk;
-    /** The only instance if the state is on disk; otherwise the first instance, until it is taken. */
+    /** The first instance of a state in the heap, until it is taken. */
     private @Nullable Machine first;
 
     private volatile boolean isClosed;
@@ -28,17 +33,34 @@ public final class MachineSource implements Supplier<Machine>, Closeable {
         this.disk = disk;
     }
 
-    /** Creates the first state machine, and opens it if its state is on disk. */
+    /** Creates the first state machine, and opens its state on disk. Moves its tables if they are not where the options want them. */
     public static MachineSource open(Supplier<? extends Machine> supplier, NodeEnvironment environment)
             throws IOException {
         Machine first = MachineWrappers.create(supplier);
         DiskState store = first.capability(DiskState.class).orElse(null);
-        return new MachineSource(
-                supplier,
-                first,
-                store == null
-                        ? null
-                        : DiskStateKeeper.open(first, store, environment.stateFolder(), environment::nanoTime));
+        TableStoreFolder folder = environment.tableStore();
+        boolean hasTables = store == null && first.capability(TreeOwner.class).isPresent();
+        if (folder != null && hasTables) {
+            TableStoreStartup startup = new TableStoreStartup(folder, supplier, environment);
+            if (folder.isChosen()) {
+                return onDisk(supplier, startup.open());
+            }
+            startup.moveToHeap();
+        } else if (folder != null && folder.exists()) {
+            throw new HuckException.StartFailed(
+                    "ERR " + folder.path()
+                            + " has tables, and this program has none: start the program that wrote them. To go"
+                            + " back to this program, start that one with the table store 'heap' first",
+                    null);
+        }
+        return store == null
+                ? new MachineSource(supplier, first, null)
+                : onDisk(
+                        supplier, DiskStateKeeper.open(first, store, environment.stateFolder(), environment::nanoTime));
+    }
+
+    static MachineSource onDisk(Supplier<? extends Machine> supplier, DiskStateKeeper disk) {
+        return new MachineSource(supplier, null, disk);
     }
 
     /** Returns a source of state machines whose state is in the heap. */
@@ -48,11 +70,45 @@ public final class MachineSource implements Supplier<Machine>, Closeable {
 
     @Override
     public Machine get() {
-        Machine machine = first;
-        if (disk == null) {
-            first = null;
+        if (disk != null) {
+            return disk.machine();
         }
+        Machine machine = first;
+        first = null;
         return machine == null ? supplier.get() : machine;
+    }
+
+    private @Nullable TablesOnDisk tables() {
+        return disk == null ? null : disk.tables();
+    }
+
+    /** Whether the state machine is a {@link DiskState} itself, whose one instance can't be replaced. Thread-safe. */
+    public boolean hasOwnStore() {
+        return disk != null && disk.tables() == null;
+    }
+
+    /** Returns the factory of the trees that belong to the replicated state. */
+    TreeFactory trees() {
+        TablesOnDisk tables = tables();
+        return tables == null ? TreeFactory.HEAP : tables.trees();
+    }
+
+    /** Estimates the heap that the tables on disk would take, as they were last loaded. */
+    long tableBytes() {
+        return Objects.requireNonNull(tables()).trees().attachedBytes();
+    }
+
+    /** Returns a new instance beside the current one. If it takes the place of that one, call {@link #onReplaced}. */
+    Machine create() {
+        TablesOnDisk tables = tables();
+        return tables == null ? get() : tables.newMachine();
+    }
+
+    void onReplaced(Machine created) {
+        TablesOnDisk tables = tables();
+        if (tables != null) {
+            tables.replaceMachine(created);
+        }
     }
 
     /** Returns the application's supplier, for the other groups of the same kind. */

@@ -96,7 +96,19 @@ public final class OutOfMemoryWriteGuard {
         account = heap == null
                 ? null
                 : new ReplicaMemoryAccount(
-                        replica == null ? Groups.DEFAULT : replica.group(), heap, state, thread, clients, proposes);
+                        replica == null ? Groups.DEFAULT : replica.group(),
+                        heap,
+                        state,
+                        thread,
+                        clients,
+                        proposes,
+                        disk::isDiskFull);
+        DiskStateKeeper keeper = state.disk();
+        TableStoreMonitor tables = state.tableStore();
+        if (keeper != null && tables != null) {
+            host.disk().reserveForStore(tables::spareBytes);
+            keeper.onCommit(disk::requestCheck);
+        }
         if (heap != null && account != null) {
             heap.accounts().add(account);
         }
@@ -150,7 +162,12 @@ public final class OutOfMemoryWriteGuard {
                 return room == HeapMonitor.Room.UNKNOWN ? COLLECTING : error;
             }
         }
-        return disk.isDiskFull() && proposes.getAsBoolean() ? ifGrowing(write, DISK_FULL, DISK_FULL_IN_SESSION) : null;
+        if (!disk.isDiskFull() || !proposes.getAsBoolean()) {
+            return null;
+        } else if (account != null) {
+            account.onRefusal();
+        }
+        return ifGrowing(write, DISK_FULL, DISK_FULL_IN_SESSION);
     }
 
     private @Nullable String rejectionInFullHeap(HeapMonitor full, Command write) {

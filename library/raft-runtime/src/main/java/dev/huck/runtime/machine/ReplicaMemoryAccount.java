@@ -27,6 +27,7 @@ final class ReplicaMemoryAccount implements MemoryAccounts.Replica {
     private final EventThread thread;
     private final InternalClients clients;
     private final BooleanSupplier proposes;
+    private final BooleanSupplier isDiskFull;
     private volatile Map<String, Long> memoryByKind = Map.of();
     private AclUserTable measuredUsers = AclUserTable.EMPTY;
     private volatile long userBytes;
@@ -39,7 +40,9 @@ final class ReplicaMemoryAccount implements MemoryAccounts.Replica {
             ReplicatedState state,
             EventThread thread,
             InternalClients clients,
-            BooleanSupplier proposes) {
+            BooleanSupplier proposes,
+            BooleanSupplier isDiskFull) {
+        this.isDiskFull = isDiskFull;
         this.proposes = proposes;
         this.group = group;
         this.heap = heap;
@@ -56,7 +59,7 @@ final class ReplicaMemoryAccount implements MemoryAccounts.Replica {
         }
     }
 
-    /** Called by any thread when a write is refused because the heap is full. */
+    /** Called by any thread when a write is refused because the heap or the disk is full. */
     void onRefusal() {
         if (!isSampleScheduled) {
             thread.execute(this::onChanged);
@@ -72,7 +75,9 @@ final class ReplicaMemoryAccount implements MemoryAccounts.Replica {
         Map<String, Long> sizes = new TreeMap<>();
         sizes.put("exactly-once", own.sessions().bytes());
         sizes.put("blocked", own.blockedCommands().bytes());
-        sizes.put("events", own.feed().events().bytes());
+        DiskStateKeeper disk = state.disk();
+        sizes.put("events", state.tableStore() == null ? own.feed().events().bytes() : 0);
+        sizes.put("tables", disk == null ? 0 : disk.changedBytes());
         AclUserTable users = own.users().get();
         if (!users.isSame(measuredUsers)) {
             measuredUsers = users;
@@ -97,11 +102,12 @@ final class ReplicaMemoryAccount implements MemoryAccounts.Replica {
         }
     }
 
-    /** While the replicas are told that the heap is full, samples go on, so that they learn of its recovery without a write. */
+    /** While the replicas are told that the heap or the disk is full, samples go on, so that they learn of its recovery without a write. */
     private void reportFullHeap(MemoryAccount account) {
         boolean isReportedFull = account.reportFullHeap(false).isPresent();
         if (!isSending) {
-            account.reportFullHeap(heap.wasFull() && heap.isFull(state.index())).ifPresent(this::send);
+            account.reportFullHeap(isDiskFull.getAsBoolean() || (heap.wasFull() && heap.isFull(state.index())))
+                    .ifPresent(this::send);
         }
         if (isReportedFull) {
             onChanged();

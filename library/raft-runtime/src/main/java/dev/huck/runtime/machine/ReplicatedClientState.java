@@ -1,5 +1,6 @@
 package dev.huck.runtime.machine;
 
+import dev.huck.btree.TreeFactory;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.runtime.blocking.state.BlockedCommand;
 import dev.huck.runtime.blocking.state.BlockedCommandTable;
@@ -17,6 +18,8 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated state about clients: ACL users, sessions, blocked commands, subscriber counts, groups, schemas and the feed. In a snapshot, it
@@ -46,11 +49,19 @@ public record ReplicatedClientState(
 
     /** Creates an empty state. */
     public ReplicatedClientState() {
-        this(new SessionTable(), new BlockedCommandTable());
+        this(TreeFactory.HEAP);
+    }
+
+    ReplicatedClientState(TreeFactory trees) {
+        this(new SessionTable(), new BlockedCommandTable(), trees);
     }
 
     /** Creates a state without ACL users or subscribers. */
     public ReplicatedClientState(SessionTable sessions, BlockedCommandTable blockedCommands) {
+        this(sessions, blockedCommands, TreeFactory.HEAP);
+    }
+
+    private ReplicatedClientState(SessionTable sessions, BlockedCommandTable blockedCommands, TreeFactory trees) {
         this(
                 sessions,
                 blockedCommands,
@@ -60,7 +71,7 @@ public record ReplicatedClientState(
                 new RestoreHold(false),
                 new SchemaTable(),
                 new AppliedTime(AppliedTime.Captured.INITIAL),
-                new ReplicatedFeed(),
+                new ReplicatedFeed(trees),
                 new AppliedStateChoice(StateChoice.NONE));
     }
 
@@ -116,13 +127,19 @@ public record ReplicatedClientState(
                 withChoice);
     }
 
+    /** Like {@link #read(DataInput, TreeFactory)}, without the events of the feed. */
+    public static ReplicatedClientState read(DataInput in) throws IOException {
+        return read(in, null);
+    }
+
     /**
      * Reads the state that {@link ClientStateSnapshot#writeTo} has written.
      *
      * @param in the input, which is left positioned after the client state
+     * @param trees null to leave out the events of the feed, which may not fit into the heap
      * @throws IOException if the data is invalid, or was written by a newer version
      */
-    public static ReplicatedClientState read(DataInput in) throws IOException {
+    public static ReplicatedClientState read(DataInput in, @Nullable TreeFactory trees) throws IOException {
         byte format = in.readByte();
         GroupDirectory groups = GroupDirectory.EMPTY;
         if (GroupDirectoryCodec.isTag(format)) {
@@ -148,9 +165,9 @@ public record ReplicatedClientState(
             unconfirmedAt = in.readLong();
             format = in.readByte();
         }
-        ReplicatedFeed feed = new ReplicatedFeed();
+        ReplicatedFeed feed = new ReplicatedFeed(Objects.requireNonNullElse(trees, TreeFactory.HEAP));
         if (format == ReplicatedFeed.FORMAT) {
-            feed = ReplicatedFeed.read(in);
+            feed.read(in, trees != null);
             format = in.readByte();
         }
         if (format == ReplicatedFeed.REFUSED_FORMAT) {

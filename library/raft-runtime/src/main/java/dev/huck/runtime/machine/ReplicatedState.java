@@ -1,5 +1,6 @@
 package dev.huck.runtime.machine;
 
+import dev.huck.btree.TreeFactory;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
@@ -291,11 +292,12 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     @SuppressWarnings({"NonAtomicVolatileUpdate", "ReferenceEquality"
     }) // only the state machine thread writes the field
     public void configured(Configuration to) {
-        Machine next = machines.disk() == null
-                ? AddedState.reset(machine, configuration, to, clients.schemas(), machines)
-                : machine;
+        Machine next = machines.hasOwnStore()
+                ? machine
+                : AddedState.reset(machine, configuration, to, clients.schemas(), machines::create);
         use(to, next);
         if (next != machine) {
+            machines.onReplaced(next);
             machine = next;
             epoch++;
         }
@@ -322,7 +324,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
      * exists. Corrupt snapshot files are set aside. An intact file that the state machine rejects is kept, because the
      * fault may lie with this version of the application.
      *
-     * <p>A state on disk keeps its instance, and returns to its last commit unless a snapshot is newer.
+     * <p>A state on disk returns to its last commit unless a snapshot is newer.
      *
      * @throws IOException if the state machine or the disk failed; the current instance must not serve any more
      */
@@ -331,7 +333,8 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
         isSuspended = false;
         DiskStateKeeper disk = machines.disk();
         if (disk != null) {
-            install(machine, disk.load(snapshots, this::onClientsRestored));
+            EngineState loaded = disk.load(snapshots, this::onClientsRestored);
+            install(machines.get(), loaded);
             return;
         }
         while (true) {
@@ -351,13 +354,13 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
                         "ERR the supplier returned the same machine twice: it must create a new one each time", null);
             }
             if (info == null) {
-                install(fresh, EngineState.initial());
+                install(fresh, EngineState.initial(TreeFactory.HEAP));
                 return;
             }
             ReplicatedClientState[] restored = new ReplicatedClientState[1];
             try {
                 snapshots.restore(info, in -> {
-                    restored[0] = ReplicatedClientState.read(in);
+                    restored[0] = ReplicatedClientState.read(in, TreeFactory.HEAP);
                     onClientsRestored(info, restored[0]);
                     fresh.restore(in);
                 });
@@ -382,7 +385,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     public void loadForReplay(BackupFile backup, SnapshotStore.SnapshotRestorer loader) throws IOException {
         SnapshotInfo info = backup.info();
         backup.read(in -> {
-            ReplicatedClientState restored = ReplicatedClientState.read(in);
+            ReplicatedClientState restored = ReplicatedClientState.read(in, machines.trees());
             loader.restore(in);
             install(
                     machine,
@@ -402,6 +405,11 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     /** Saves the result of a {@linkplain #loadForReplay replay} as a snapshot, on the calling thread. */
     public SnapshotInfo saveReplay() throws IOException {
         flushReplay();
+        return save();
+    }
+
+    /** Saves the current state as a snapshot, on the calling thread. */
+    SnapshotInfo save() throws IOException {
         Snapshot snapshot = machine.snapshot();
         try {
             return snapshots.save(position(), configuration, stamp, digest.value(), out -> {
@@ -422,6 +430,17 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
     /** Returns the keeper of the state on disk; null if the state is in the heap. Thread-safe. */
     public @Nullable DiskStateKeeper disk() {
         return machines.disk();
+    }
+
+    /** See {@link MachineSource#hasOwnStore}. Thread-safe. */
+    public boolean hasOwnStore() {
+        return machines.hasOwnStore();
+    }
+
+    /** Returns null unless tables are on disk. Thread-safe. */
+    public @Nullable TableStoreMonitor tableStore() {
+        DiskStateKeeper disk = disk();
+        return disk == null ? null : disk.tableStore();
     }
 
     public EngineState engineState() {
@@ -513,7 +532,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
         applied(restored.position().index(), restored.position().term(), restored.stamp());
         lastWriteIndex = index;
         clients = with;
-        if (machines.disk() != null) {
+        if (machines.hasOwnStore()) {
             with.feed().events().useDiskStateDefault();
         }
         readPoint.setLead(with.time().lead());

@@ -1,6 +1,7 @@
 package dev.huck.runtime.node;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.VersionRange;
@@ -16,6 +17,7 @@ import dev.huck.runtime.group.ReplicaSetup;
 import dev.huck.runtime.machine.DiskStateKeeper;
 import dev.huck.runtime.machine.MachineSource;
 import dev.huck.runtime.process.ProcessResources;
+import dev.huck.runtime.process.TableStores;
 import dev.huck.runtime.snapshot.file.BackupFile;
 import dev.huck.runtime.snapshot.file.SnapshotStore;
 import java.io.IOException;
@@ -34,7 +36,17 @@ public record EngineResources(
     public static EngineResources open(
             NodeEnvironment environment, Options options, Transport transport, Supplier<? extends Machine> supplier)
             throws IOException {
-        return new EngineResources(environment, options, transport, MachineSource.open(supplier, environment));
+        MachineSource machines = MachineSource.open(supplier, environment);
+        if (environment.replica() == null
+                && options.kinds().isEmpty()
+                && (machines.disk() == null || machines.hasOwnStore())
+                && TableStores.chosenBy(options).isPresent()) {
+            machines.close();
+            throw new HuckException.StartFailed(
+                    "ERR a table store keeps the tables of a typed service, and this program has no Table: remove the option",
+                    null);
+        }
+        return new EngineResources(environment, options, transport, machines);
     }
 
     /** Verifies a snapshot file of another node, and adds a copy to the snapshots. */

@@ -4,6 +4,7 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Metric;
 import dev.huck.runtime.apply.StateMachineRunner;
 import dev.huck.runtime.logging.EngineLogger;
+import dev.huck.runtime.machine.TableStoreMonitor;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -21,7 +22,15 @@ final class MachineMetricsReader {
     /** The read that waits for the state machine's thread. After its timeout, its result is an empty list. */
     private @Nullable CompletableFuture<List<Metric>> pending;
 
-    synchronized CompletionStage<List<Metric>> read(StateMachineRunner runner, Supplier<Machine> machine) {
+    CompletionStage<List<Metric>> read(StateMachineRunner runner, Supplier<Machine> machine) {
+        TableStoreMonitor tables = runner.tableStore();
+        List<Metric> ofStore = tables == null ? List.of() : tables.measurements();
+        return readOnThread(runner, machine)
+                .thenApply(own -> Stream.concat(own.stream(), ofStore.stream()).toList());
+    }
+
+    private synchronized CompletionStage<List<Metric>> readOnThread(
+            StateMachineRunner runner, Supplier<Machine> machine) {
         if (runner.startup().isStarting() || runner.persistence().isLoadingSnapshot()) {
             return CompletableFuture.completedFuture(List.of());
         }

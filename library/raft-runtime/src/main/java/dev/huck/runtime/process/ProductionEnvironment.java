@@ -18,6 +18,7 @@ import dev.huck.runtime.env.EventThread;
 import dev.huck.runtime.env.HeapMeter;
 import dev.huck.runtime.env.NodeEnvironment;
 import dev.huck.runtime.env.ReplicaIdentity;
+import dev.huck.runtime.env.TableStoreFolder;
 import dev.huck.runtime.logging.EngineLogger;
 import dev.huck.runtime.memory.EmergencyHeapReserve;
 import dev.huck.runtime.memory.GcPauseMonitor;
@@ -75,6 +76,8 @@ public final class ProductionEnvironment implements NodeEnvironment {
     private final GcPauseMonitor gcPauses;
     private final RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
     private final List<TaskQueueThread> threads = new CopyOnWriteArrayList<>();
+    private final TableStores tableStores;
+    private final boolean ownsTableStores;
     private boolean forgetsLog;
     private final List<Function<String, Optional<String>>> objectionsToUsers = new CopyOnWriteArrayList<>();
 
@@ -85,7 +88,14 @@ public final class ProductionEnvironment implements NodeEnvironment {
      * @throws StartFailed if the directory can't be used
      */
     public ProductionEnvironment(Options options, Consumer<Throwable> failed) {
+        this(options, failed, null);
+    }
+
+    /** @param ofNode null unless this is the folder of a further group */
+    private ProductionEnvironment(Options options, Consumer<Throwable> failed, @Nullable TableStores ofNode) {
         EmergencyHeapReserve.allocate();
+        this.ownsTableStores = ofNode == null;
+        this.tableStores = ofNode == null ? new TableStores(options) : ofNode;
         this.options = options;
         this.clock = options.clock();
         this.failed = failed;
@@ -168,6 +178,11 @@ public final class ProductionEnvironment implements NodeEnvironment {
     }
 
     @Override
+    public @Nullable TableStoreFolder tableStore() throws IOException {
+        return tableStores.folderIn(disk, options.directory());
+    }
+
+    @Override
     public int processors() {
         return Runtime.getRuntime().availableProcessors();
     }
@@ -189,7 +204,7 @@ public final class ProductionEnvironment implements NodeEnvironment {
     @Override
     public NodeEnvironment openReplicaFolder(String folder) throws IOException {
         Path path = disk.createFolder(ReplicaIdentity.PARENT_FOLDER).resolve(folder);
-        return new ProductionEnvironment(options.toBuilder().directory(path).build(), failed);
+        return new ProductionEnvironment(options.toBuilder().directory(path).build(), failed, tableStores);
     }
 
     @Override
@@ -397,6 +412,9 @@ public final class ProductionEnvironment implements NodeEnvironment {
         boolean ended = true;
         for (TaskQueueThread thread : threads) {
             ended &= hasEnded(thread);
+        }
+        if (ownsTableStores) {
+            tableStores.close();
         }
         if (ended) {
             disk.close();

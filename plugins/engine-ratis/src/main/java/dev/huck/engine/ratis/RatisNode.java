@@ -88,6 +88,11 @@ final class RatisNode extends AbstractNode {
     private static RatisNode open(
             NodeEnvironment environment, Path directory, Options options, Supplier<? extends Machine> supplier)
             throws IOException {
+        if (environment.tableStore() != null) {
+            throw new HuckException.StartFailed(
+                    "ERR the engine 'ratis' keeps tables only in the heap: remove the table store from the options, or use the engine 'raft'",
+                    null);
+        }
         Transport transport = environment.openTransport();
         EngineResources resources = null;
         boolean isOpen = false;

@@ -53,7 +53,8 @@ final class EmptyRanges {
         NavigableMap<byte[], Range> next = new TreeMap<>(ranges);
         Range first = containing(from);
         Range last = containing(to);
-        Range union = new Range(first == null ? from.clone() : first.from, last == null ? to.clone() : last.to, sequence);
+        Range union =
+                new Range(first == null ? from.clone() : first.from, last == null ? to.clone() : last.to, sequence);
         next.subMap(union.from, union.to).clear();
         next.put(union.from, union);
         publish(next);

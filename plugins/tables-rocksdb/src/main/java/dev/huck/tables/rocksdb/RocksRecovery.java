@@ -16,7 +16,8 @@ final class RocksRecovery {
     static RocksDB open(Path folder, Options options) throws IOException {
         if (folder.toString().codePoints().anyMatch(Character::isSupplementaryCodePoint)) {
             // JNI would encode the name differently, and RocksDB would use another folder.
-            throw new IOException("RocksDB can't use a path with a character above U+FFFF, such as an emoji: " + folder);
+            throw new IOException(
+                    "RocksDB can't use a path with a character above U+FFFF, such as an emoji: " + folder);
         }
         try {
             SyncMarker.Position synced = SyncMarker.read(folder);
@@ -39,7 +40,8 @@ final class RocksRecovery {
     }
 
     /** Recovers in memory only. A real recovery deletes the rest of a damaged log, and the files that a damaged manifest lacks. */
-    private static void check(Path folder, Options options, SyncMarker.Position synced) throws IOException, RocksDBException {
+    private static void check(Path folder, Options options, SyncMarker.Position synced)
+            throws IOException, RocksDBException {
         if (Files.notExists(folder.resolve("CURRENT"))) {
             throw RocksErrors.damaged(folder, "the file CURRENT is missing", null);
         }
@@ -50,7 +52,9 @@ final class RocksRecovery {
             }
             if (recovered.batches() < synced.batches()) {
                 throw RocksErrors.damaged(
-                        folder, "its .log files end with synced batch " + recovered.batches() + " of " + synced.batches(), null);
+                        folder,
+                        "its .log files end with synced batch " + recovered.batches() + " of " + synced.batches(),
+                        null);
             }
             for (LiveFileMetaData live : db.getLiveFilesMetaData()) {
                 Path file = Path.of(folder + live.fileName());

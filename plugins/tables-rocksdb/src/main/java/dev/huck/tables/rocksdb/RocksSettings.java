@@ -29,7 +29,8 @@ final class RocksSettings implements AutoCloseable {
     private final BloomFilter filter = new BloomFilter(10);
 
     RocksSettings(long memoryBytes) {
-        // The last quarter is for what RocksDB does not charge to the cache: batches, the buffers of compactions, and above all the
+        // The last quarter is for what RocksDB does not charge to the cache: batches, the buffers of compactions, and
+        // above all the
         // freed memory that malloc keeps in the arenas of other threads.
         long cacheBytes = memoryBytes / 4 * 3;
         // A larger write buffer would take too long to replay after a crash.
@@ -43,7 +44,8 @@ final class RocksSettings implements AutoCloseable {
 
     /** Returns the options of one store, which the caller must close. */
     Options newOptions() {
-        // The Java API has no setter for this option. With it, recovery stops at a missing log file instead of skipping it.
+        // The Java API has no setter for this option. With it, recovery stops at a missing log file instead of skipping
+        // it.
         Properties unlisted = new Properties();
         unlisted.setProperty("track_and_verify_wals", "true");
         try (DBOptions database = Objects.requireNonNull(DBOptions.getDBOptionsFromProps(unlisted));
@@ -94,9 +96,11 @@ final class RocksSettings implements AutoCloseable {
     }
 
     private static void configureCompaction(Options options) {
-        // All stores of the process share these threads. They keep their normal priority: RocksDB can only lower it to that of idle
+        // All stores of the process share these threads. They keep their normal priority: RocksDB can only lower it to
+        // that of idle
         // work, and a busy node would then stall its own writes.
-        options.setMaxBackgroundJobs(Math.max(2, Math.min(8, Runtime.getRuntime().availableProcessors() / 2)))
+        options.setMaxBackgroundJobs(
+                        Math.max(2, Math.min(8, Runtime.getRuntime().availableProcessors() / 2)))
                 // With one compression for all levels, the files of a restore move down without being written again.
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setNumLevels(LEVELS)

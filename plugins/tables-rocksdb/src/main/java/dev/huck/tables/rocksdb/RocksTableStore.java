@@ -56,7 +56,8 @@ final class RocksTableStore implements TableStore {
     }
 
     /** Opens a store, which takes over the options, also if this fails. */
-    static RocksTableStore open(Path folder, Options options, Duration reclaimInterval, Consumer<RocksTableStore> onClose)
+    static RocksTableStore open(
+            Path folder, Options options, Duration reclaimInterval, Consumer<RocksTableStore> onClose)
             throws IOException {
         RocksMeter meter = new RocksMeter(folder, options);
         RocksDB db = null;
@@ -143,7 +144,8 @@ final class RocksTableStore implements TableStore {
         return failure == null
                 && inBackground(() -> {
                     long latest = db.getLatestSequenceNumber();
-                    return reclaimer.step(views.stream().mapToLong(RocksView::sequence).reduce(latest, Math::min), budget);
+                    return reclaimer.step(
+                            views.stream().mapToLong(RocksView::sequence).reduce(latest, Math::min), budget);
                 });
     }
 

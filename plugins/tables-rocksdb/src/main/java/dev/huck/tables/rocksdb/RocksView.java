@@ -65,8 +65,8 @@ final class RocksView implements TableStore.View {
     }
 
     @Override
-    public List<Map.Entry<byte[], byte[]>> scan(byte[] from, byte[] to, boolean isDescending, int maxEntries, int maxBytes)
-            throws IOException {
+    public List<Map.Entry<byte[], byte[]>> scan(
+            byte[] from, byte[] to, boolean isDescending, int maxEntries, int maxBytes) throws IOException {
         if (Arrays.compareUnsigned(from, to) >= 0 || maxEntries < 1) {
             throw new IllegalArgumentException("a scan needs from < to and maxEntries >= 1");
         }
@@ -103,7 +103,8 @@ final class RocksView implements TableStore.View {
     }
 
     private List<Map.Entry<byte[], byte[]>> read(
-            byte[] from, byte[] to, boolean isDescending, int maxEntries, int maxBytes, int maxTombstones) throws RocksDBException {
+            byte[] from, byte[] to, boolean isDescending, int maxEntries, int maxBytes, int maxTombstones)
+            throws RocksDBException {
         // With bounds, RocksDB does not step over the tombstones beyond the range.
         try (Slice lower = new Slice(from);
                 Slice upper = new Slice(to);

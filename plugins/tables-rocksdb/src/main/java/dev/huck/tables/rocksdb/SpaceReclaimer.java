@@ -91,12 +91,16 @@ final class SpaceReclaimer {
         }
         Candidate best = null;
         for (TableFile file : files) {
-            if (file.counts().tombstones() == 0 || file.metadata().beingCompacted() || file.metadata().largestSeqno() > oldestSequence) {
+            if (file.counts().tombstones() == 0
+                    || file.metadata().beingCompacted()
+                    || file.metadata().largestSeqno() > oldestSequence) {
                 continue;
             }
             long entries = file.counts().entries();
             for (TableFile other : files) {
-                entries += other.level() > file.level() && other.overlaps(file) ? other.counts().entries() : 0;
+                entries += other.level() > file.level() && other.overlaps(file)
+                        ? other.counts().entries()
+                        : 0;
             }
             Candidate candidate = new Candidate(file, (double) file.counts().tombstones() / entries);
             if ((hasBudget || candidate.isDense()) && (best == null || candidate.priority() > best.priority())) {
@@ -108,7 +112,8 @@ final class SpaceReclaimer {
 
     private List<TableFile> liveFiles() throws RocksDBException {
         List<LiveFileMetaData> live = db.getLiveFilesMetaData();
-        // The metadata has counts for only some of the files. The properties may have to be read from disk, so they are kept.
+        // The metadata has counts for only some of the files. The properties may have to be read from disk, so they are
+        // kept.
         Map<String, Counts> known = counts;
         if (!live.stream().allMatch(file -> known.containsKey(nameOf(file.fileName())))) {
             counts = new HashMap<>();

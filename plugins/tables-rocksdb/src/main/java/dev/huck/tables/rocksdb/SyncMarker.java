@@ -41,7 +41,8 @@ final class SyncMarker implements Closeable {
 
         static Position of(RocksDB db) throws RocksDBException {
             byte[] counter = db.get(COUNTER_KEY);
-            return new Position(counter == null ? 0 : ByteBuffer.wrap(counter).getLong(), db.getLongProperty(OLDEST_LOG_PROPERTY));
+            return new Position(
+                    counter == null ? 0 : ByteBuffer.wrap(counter).getLong(), db.getLongProperty(OLDEST_LOG_PROPERTY));
         }
     }
 
@@ -74,7 +75,9 @@ final class SyncMarker implements Closeable {
     }
 
     synchronized void beforeSync(WriteBatch changes) throws RocksDBException {
-        changes.put(COUNTER_KEY, ByteBuffer.allocate(Long.BYTES).putLong(position.batches() + 1).array());
+        changes.put(
+                COUNTER_KEY,
+                ByteBuffer.allocate(Long.BYTES).putLong(position.batches() + 1).array());
     }
 
     synchronized void afterSync(RocksDB db) throws IOException, RocksDBException {

@@ -56,7 +56,8 @@ class RocksTableStoreTest {
         }
     }
 
-    private static List<Integer> scan(TableStore.View view, int from, int to, boolean isDescending, int count) throws IOException {
+    private static List<Integer> scan(TableStore.View view, int from, int to, boolean isDescending, int count)
+            throws IOException {
         return view.scan(key(from), key(to), isDescending, count, END).stream()
                 .map(entry -> ByteBuffer.wrap(entry.getKey()).getInt())
                 .toList();
@@ -64,7 +65,9 @@ class RocksTableStoreTest {
 
     private List<Path> files(String suffix) throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
-            return files.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
+            return files.filter(file -> file.toString().endsWith(suffix))
+                    .sorted()
+                    .toList();
         }
     }
 
@@ -92,13 +95,15 @@ class RocksTableStoreTest {
                 }
                 views.add(Map.entry(store.view(), new TreeSet<>(keys)));
                 for (int read = 0; read < 12; read++) {
-                    Map.Entry<TableStore.View, TreeSet<Integer>> view = views.get(Math.max(0, round - random.nextInt(4)));
+                    Map.Entry<TableStore.View, TreeSet<Integer>> view =
+                            views.get(Math.max(0, round - random.nextInt(4)));
                     int from = random.nextInt(1000);
                     int to = from + 1 + random.nextInt(500);
                     boolean isDescending = random.nextBoolean();
                     var range = view.getValue().subSet(from, true, to, false);
                     assertEquals(
-                            (isDescending ? range.descendingSet() : range).stream().limit(2).toList(),
+                            (isDescending ? range.descendingSet() : range)
+                                    .stream().limit(2).toList(),
                             scan(view.getKey(), from, to, isDescending, 2),
                             "round " + round);
                 }
@@ -123,7 +128,8 @@ class RocksTableStoreTest {
                 for (int i = 0; i < blocks.length; i++) {
                     assertEquals(List.of(20_000), scan(view, 0, END, false, 1));
                     ((RocksTableStore) store).measure();
-                    blocks[i] = store.statistics().cacheHits() + store.statistics().cacheMisses();
+                    blocks[i] =
+                            store.statistics().cacheHits() + store.statistics().cacheMisses();
                 }
             }
             assertTrue(blocks[0] > 50 && blocks[1] - blocks[0] < 5, Arrays.toString(blocks));
@@ -183,7 +189,9 @@ class RocksTableStoreTest {
     void secondOpeningIsRefusedButIsNoDamage() throws IOException {
         try (TableStore store = factory.open(folder)) {
             put(store, 0, 1);
-            assertEquals(IOException.class, assertThrows(IOException.class, () -> factory.open(folder)).getClass());
+            assertEquals(
+                    IOException.class,
+                    assertThrows(IOException.class, () -> factory.open(folder)).getClass());
             put(store, 1, 2);
         }
     }
@@ -227,7 +235,9 @@ class RocksTableStoreTest {
             String refusal = openAndHalt(mountPoint.resolve("c"), mountPoint.resolve("d"));
             assertTrue(refusal.contains("-Djava.io.tmpdir=DIR"), refusal);
             try (Stream<Path> files = Stream.concat(Files.walk(folder), Files.walk(mountPoint))) {
-                assertEquals(List.of(), files.filter(file -> file.toString().endsWith(".so")).toList());
+                assertEquals(
+                        List.of(),
+                        files.filter(file -> file.toString().endsWith(".so")).toList());
             }
         }
     }
@@ -237,7 +247,9 @@ class RocksTableStoreTest {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Djava.io.tmpdir=" + Files.createDirectories(temporary),
                         "-cp",
-                        System.getProperty("java.class.path") + File.pathSeparator + System.getProperty("jdk.module.path", ""),
+                        System.getProperty("java.class.path")
+                                + File.pathSeparator
+                                + System.getProperty("jdk.module.path", ""),
                         OpenAndHalt.class.getName(),
                         Files.createDirectories(store).toString())
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
@@ -253,7 +265,11 @@ class RocksTableStoreTest {
 
         public static void main(String[] args) {
             try {
-                ServiceLoader.load(TableStoreProvider.class).findFirst().orElseThrow().newFactory(16 << 20).open(Path.of(args[0]));
+                ServiceLoader.load(TableStoreProvider.class)
+                        .findFirst()
+                        .orElseThrow()
+                        .newFactory(16 << 20)
+                        .open(Path.of(args[0]));
                 System.out.println("opened");
             } catch (IOException e) {
                 System.out.println(e.getMessage());

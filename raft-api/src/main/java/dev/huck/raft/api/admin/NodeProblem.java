@@ -36,6 +36,8 @@ public record NodeProblem(Kind kind, String node, String description) {
         LARGE_STATE,
         /** The node's disk is slow to sync the log of some group. */
         SLOW_DISK,
+        /** Within the last minute, the table store of some group has made writes wait for its background work. */
+        STORE_STALLED,
         /** The node fails to take snapshots of some group. */
         SNAPSHOTS,
         /** The node fails to write backups or to archive the log. */

@@ -21,6 +21,7 @@ public final class ProviderLoader {
     private static final Map<String, List<String>> DEFAULTS = Map.of(
             "Engine", List.of("raft"),
             "LogStoreProvider", List.of("segment", "lmdb"),
+            "TableStoreProvider", List.of("rocksdb"),
             "TransportProvider", List.of("redcon"));
 
     private ProviderLoader() {}

@@ -1,5 +1,6 @@
 package dev.huck.runtime.feed.state;
 
+import dev.huck.btree.TreeFactory;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Metric;
@@ -39,7 +40,7 @@ public final class ReplicatedFeed {
 
     static final int MAX_CONSUMERS = 1_000;
 
-    private final RetainedEvents events = new RetainedEvents();
+    private final RetainedEvents events;
     private final Map<String, Long> consumers = new TreeMap<>();
 
     /** The writes that have filled the feed, or added to the full feed. Empty while it has room. Never changed, only replaced. */
@@ -49,6 +50,10 @@ public final class ReplicatedFeed {
     private @Nullable String slowest;
 
     private boolean holdsEvents;
+
+    public ReplicatedFeed(TreeFactory trees) {
+        events = new RetainedEvents(trees);
+    }
 
     public RetainedEvents events() {
         return events;
@@ -242,14 +247,12 @@ public final class ReplicatedFeed {
         };
     }
 
-    /** Reads what follows {@link #FORMAT}. */
-    public static ReplicatedFeed read(DataInput in) throws IOException {
-        ReplicatedFeed feed = new ReplicatedFeed();
-        feed.events.restore(in);
+    /** Fills this empty feed from what follows {@link #FORMAT}. */
+    public void read(DataInput in, boolean keepsEvents) throws IOException {
+        events.restore(in, keepsEvents);
         for (int left = in.readInt(); left > 0; left--) {
-            feed.consumers.put(in.readUTF(), in.readLong());
+            consumers.put(in.readUTF(), in.readLong());
         }
-        return feed;
     }
 
     /** Reads what follows {@link #REFUSED_FORMAT}: the number of names (4 bytes), and the names. */

@@ -1,7 +1,10 @@
 package dev.huck.runtime.feed.state;
 
-import dev.huck.btree.CopyOnWriteBTree;
-import dev.huck.btree.ReadableBTree;
+import dev.huck.btree.CapturedTree;
+import dev.huck.btree.ReadableTree;
+import dev.huck.btree.TreeFactory;
+import dev.huck.btree.UndoLog;
+import dev.huck.btree.WritableTree;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Snapshot;
 import java.io.DataInput;
@@ -33,8 +36,11 @@ public final class RetainedEvents {
 
     private static final byte[] NO_CONTENT = {};
 
+    /** Takes the place of the count in a commit of tables on disk. */
+    private static final int STORED = -1;
+
     /** Each event's offset and content, by its position. */
-    private final CopyOnWriteBTree events = new CopyOnWriteBTree();
+    private final WritableTree events;
 
     // Both are without their content.
     private Event lastDeleted = new Event(0, NO_CONTENT, 0);
@@ -51,7 +57,11 @@ public final class RetainedEvents {
     /** The events after this one stay whatever their size; null if no consumer needs any. */
     private @Nullable Event heldAfter;
 
-    /** Lowers the default retention for a state on disk, whose commits copy all events. A set or restored retention stays. */
+    RetainedEvents(TreeFactory trees) {
+        events = trees.create(new UndoLog());
+    }
+
+    /** Lowers the default retention for a state machine with a store of its own, whose commits copy all events. A set or restored retention stays. */
     public void useDiskStateDefault() {
         if (!isRetentionSet) {
             retentionBytes = DISK_STATE_RETENTION_BYTES;
@@ -77,7 +87,7 @@ public final class RetainedEvents {
     }
 
     private void store(Event event) {
-        events.getAndPut(
+        events.add(
                 key(event.position),
                 ByteBuffer.allocate(Long.BYTES + event.content.length)
                         .putLong(event.offset)
@@ -89,7 +99,7 @@ public final class RetainedEvents {
         return ByteBuffer.allocate(Long.BYTES).putLong(position).array();
     }
 
-    private static Event event(ReadableBTree.Entry entry) {
+    private static Event event(ReadableTree.Entry entry) {
         byte[] value = entry.value();
         return new Event(
                 ByteBuffer.wrap(entry.key()).getLong(),
@@ -124,7 +134,8 @@ public final class RetainedEvents {
     /** The newest event stays whatever its size, so that a consumer which is up to date can read it. */
     private void trim() {
         while (bytes() > retentionBytes && count() > 1 && (heldAfter == null || earliest() < heldAfter.position)) {
-            Event deleted = event(events.iterator(NO_CONTENT, null, false).next());
+            Event deleted =
+                    event(events.iterator(key(earliest() + 1), null, false).next());
             events.remove(key(deleted.position));
             lastDeleted = new Event(deleted.position, NO_CONTENT, deleted.offset);
             if (deleted.position <= savedUpTo) {
@@ -193,7 +204,7 @@ public final class RetainedEvents {
         requireIssued(position);
         long start = floor(position).offset;
         List<Event> batch = new ArrayList<>();
-        Iterator<ReadableBTree.Entry> each = events.iterator(key(position + 1), null, false);
+        Iterator<ReadableTree.Entry> each = events.iterator(key(position + 1), null, false);
         while (each.hasNext() && (batch.isEmpty() || batch.size() < maxEvents)) {
             Event next = event(each.next());
             if (!batch.isEmpty() && next.offset - start > maxBytes) {
@@ -218,20 +229,34 @@ public final class RetainedEvents {
     private Event floor(long position) {
         if (position >= last.position) {
             return last;
+        } else if (position <= lastDeleted.position) {
+            return lastDeleted;
         }
-        Iterator<ReadableBTree.Entry> earlier = events.iterator(NO_CONTENT, key(Math.max(0, position) + 1), true);
+        Iterator<ReadableTree.Entry> earlier = events.iterator(key(earliest() + 1), key(position + 1), true);
         return earlier.hasNext() ? event(earlier.next()) : lastDeleted;
     }
 
-    /** Captures: retention (8 bytes), last term (8), earliest position (8), count (4), and each event's position (8), length (4) and content. */
+    /**
+     * Captures: retention (8 bytes), last term (8), earliest position (8), count (4), and each event's position (8), length (4) and content.
+     * After {@link #STORED} come the earliest position's offset (8), the latest position (8) and its offset (8), and a reference to the tree.
+     */
     Snapshot capture() {
         long[] header = {retentionBytes, lastTerm, earliest()};
-        CopyOnWriteBTree.CapturedView retained = events.capture();
+        long[] bounds = {lastDeleted.offset, last.position, last.offset};
+        CapturedTree retained = events.capture();
         return new Snapshot() {
             @Override
             public void writeTo(DataOutput out) throws IOException {
                 for (long field : header) {
                     out.writeLong(field);
+                }
+                if (retained.isReference()) {
+                    out.writeInt(STORED);
+                    for (long bound : bounds) {
+                        out.writeLong(bound);
+                    }
+                    retained.writeReference(out);
+                    return;
                 }
                 out.writeInt((int) retained.size());
                 for (var each = retained.iterator(NO_CONTENT, null, false); each.hasNext(); ) {
@@ -250,12 +275,22 @@ public final class RetainedEvents {
     }
 
     /** Fills this empty instance. */
-    void restore(DataInput in) throws IOException {
+    void restore(DataInput in, boolean keepsEvents) throws IOException {
         retain(in.readLong());
         lastTerm = in.readLong();
         lastDeleted = new Event(in.readLong(), NO_CONTENT, 0);
         last = lastDeleted;
-        for (int left = in.readInt(); left > 0; left--) {
+        int count = in.readInt();
+        if (count == STORED) {
+            lastDeleted = new Event(lastDeleted.position, NO_CONTENT, in.readLong());
+            last = new Event(in.readLong(), NO_CONTENT, in.readLong());
+            if (keepsEvents) {
+                events.readReference(in);
+            } else {
+                in.readFully(new byte[CapturedTree.REFERENCE_BYTES]);
+            }
+        }
+        for (int left = count; left > 0; left--) {
             long position = in.readLong();
             int length = in.readInt();
             if (position <= latest() || length < 0) {
@@ -263,7 +298,9 @@ public final class RetainedEvents {
             }
             byte[] content = new byte[length];
             in.readFully(content);
-            add(position, content);
+            if (keepsEvents) {
+                add(position, content);
+            }
         }
     }
 }

@@ -14,6 +14,7 @@ import dev.huck.runtime.env.EventThread;
 import dev.huck.runtime.env.FoundingTime;
 import dev.huck.runtime.env.NodeEnvironment;
 import dev.huck.runtime.env.ReplicaIdentity;
+import dev.huck.runtime.env.TableStoreFolder;
 import dev.huck.runtime.process.ProcessResources;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -178,6 +179,11 @@ public final class ReplicaEnvironment implements NodeEnvironment {
     @Override
     public Path stateFolder() throws IOException {
         return folder.stateFolder();
+    }
+
+    @Override
+    public @Nullable TableStoreFolder tableStore() throws IOException {
+        return folder.tableStore();
     }
 
     @Override

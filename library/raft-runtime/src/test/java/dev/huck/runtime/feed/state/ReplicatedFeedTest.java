@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.btree.TreeFactory;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.runtime.feed.state.RetainedEvents.Event;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 class ReplicatedFeedTest {
-    private ReplicatedFeed feed = new ReplicatedFeed();
+    private ReplicatedFeed feed = new ReplicatedFeed(TreeFactory.HEAP);
 
     private static byte[] bytes(Snapshot snapshot) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -31,7 +32,9 @@ class ReplicatedFeedTest {
     private static ReplicatedFeed restored(Snapshot snapshot) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes(snapshot)));
         assertEquals(ReplicatedFeed.FORMAT, in.readByte());
-        return ReplicatedFeed.read(in);
+        ReplicatedFeed copy = new ReplicatedFeed(TreeFactory.HEAP);
+        copy.read(in, true);
+        return copy;
     }
 
     private static void assertRefused(String beginning, Executable action) {

@@ -21,7 +21,10 @@ final class KilledTableWriter {
 
     /** Takes the provider's class, the store's folder and the seed. */
     public static void main(String[] args) throws IOException, ReflectiveOperationException {
-        TableStoreProvider provider = Class.forName(args[0]).asSubclass(TableStoreProvider.class).getConstructor().newInstance();
+        TableStoreProvider provider = Class.forName(args[0])
+                .asSubclass(TableStoreProvider.class)
+                .getConstructor()
+                .newInstance();
         try (TableStore.Factory factory = provider.newFactory(TableStoreContract.MEMORY_BYTES);
                 TableStore store = factory.open(Path.of(args[1]))) {
             TableModel model = new TableModel(Long.parseLong(args[2]));
@@ -40,7 +43,8 @@ final class KilledTableWriter {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(jvmOptions);
-        String path = System.getProperty("java.class.path") + File.pathSeparator + System.getProperty("jdk.module.path", "");
+        String path =
+                System.getProperty("java.class.path") + File.pathSeparator + System.getProperty("jdk.module.path", "");
         command.addAll(List.of("-cp", path, KilledTableWriter.class.getName()));
         command.addAll(List.of(provider.getClass().getName(), folder.toString(), Long.toString(seed)));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -77,6 +81,7 @@ final class KilledTableWriter {
                 }
             }
         }
-        throw new AssertionError("seed " + seed + ": the store has neither the state after batch " + synced + " nor a later one");
+        throw new AssertionError(
+                "seed " + seed + ": the store has neither the state after batch " + synced + " nor a later one");
     }
 }

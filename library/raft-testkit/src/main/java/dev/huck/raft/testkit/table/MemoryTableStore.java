@@ -125,8 +125,8 @@ public final class MemoryTableStore implements TableStore {
         }
 
         @Override
-        public List<Map.Entry<byte[], byte[]>> scan(byte[] from, byte[] to, boolean isDescending, int maxEntries, int maxBytes)
-                throws IOException {
+        public List<Map.Entry<byte[], byte[]>> scan(
+                byte[] from, byte[] to, boolean isDescending, int maxEntries, int maxBytes) throws IOException {
             checkReadable();
             checkRange(from, to);
             if (maxEntries < 1) {

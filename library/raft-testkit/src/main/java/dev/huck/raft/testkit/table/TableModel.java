@@ -95,7 +95,8 @@ final class TableModel {
                     break;
                 }
             }
-            assertEquals(describe(expected), describe(view.scan(from, to, isDescending, maxEntries, maxBytes)), context);
+            assertEquals(
+                    describe(expected), describe(view.scan(from, to, isDescending, maxEntries, maxBytes)), context);
         }
     }
 

@@ -141,7 +141,10 @@ public abstract class TableStoreContract extends TableStoreMapContract {
     void damageToTheLargestFileIsReportedOrHarmless() throws IOException {
         List<String> expected = writeInTwoOpenings();
         Map<Path, ByteBuffer> files = readFiles(folder("store"));
-        Path largest = Collections.max(files.keySet(), Comparator.comparing(name -> Objects.requireNonNull(files.get(name)).capacity()));
+        Path largest = Collections.max(
+                files.keySet(),
+                Comparator.comparing(
+                        name -> Objects.requireNonNull(files.get(name)).capacity()));
         damage(files, largest, 1, expected);
     }
 
@@ -261,7 +264,9 @@ public abstract class TableStoreContract extends TableStoreMapContract {
     private static void awaitSize(TableStore store, LongPredicate isExpected) throws InterruptedException {
         long start = System.nanoTime();
         while (!isExpected.test(store.statistics().diskBytes())) {
-            assertTrue(System.nanoTime() - start < TimeUnit.MINUTES.toNanos(1), () -> "after a minute: " + store.statistics());
+            assertTrue(
+                    System.nanoTime() - start < TimeUnit.MINUTES.toNanos(1),
+                    () -> "after a minute: " + store.statistics());
             Thread.sleep(50);
         }
     }
@@ -279,7 +284,8 @@ public abstract class TableStoreContract extends TableStoreMapContract {
                 files.put(folder.relativize(path), ByteBuffer.wrap(Files.readAllBytes(path)));
             }
         } catch (NoSuchFileException | UncheckedIOException e) {
-            if (!(e instanceof NoSuchFileException || e.getCause() instanceof NoSuchFileException) || Files.notExists(folder)) {
+            if (!(e instanceof NoSuchFileException || e.getCause() instanceof NoSuchFileException)
+                    || Files.notExists(folder)) {
                 throw e;
             }
             // The store has deleted a file meanwhile.

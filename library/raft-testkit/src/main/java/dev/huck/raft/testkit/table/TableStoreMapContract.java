@@ -99,7 +99,8 @@ public abstract class TableStoreMapContract {
             put(store, new byte[] {1}, new byte[] {2});
             try (TableStore.View view = store.view()) {
                 Objects.requireNonNull(view.get(KEY))[0] = 7;
-                Map.Entry<byte[], byte[]> entry = view.scan(KEY, TableModel.END, false, 1, 1).get(0);
+                Map.Entry<byte[], byte[]> entry =
+                        view.scan(KEY, TableModel.END, false, 1, 1).get(0);
                 entry.getKey()[0] = 7;
                 entry.getValue()[0] = 7;
                 assertArrayEquals(new byte[] {2}, view.get(KEY));
@@ -142,7 +143,8 @@ public abstract class TableStoreMapContract {
                 TableStore.View view = store.view()) {
             assertArrayEquals(large, view.get(KEY));
             assertArrayEquals(KEY, view.get(large));
-            assertArrayEquals(large, view.scan(KEY, TableModel.END, true, 1, 1).get(0).getKey());
+            assertArrayEquals(
+                    large, view.scan(KEY, TableModel.END, true, 1, 1).get(0).getKey());
         }
     }
 

@@ -41,7 +41,9 @@ class MemoryTableStoreTest extends TableStoreMapContract {
         int count = TableModel.contents(recovered).size();
         try (TableStore.View view = recovered.view()) {
             assertEquals(1, recovered.openViews());
-            assertEquals(count, view.scan(number(1), number(count + 1), false, 9, 999).size());
+            assertEquals(
+                    count,
+                    view.scan(number(1), number(count + 1), false, 9, 999).size());
         }
         assertEquals(0, recovered.openViews());
         return count;

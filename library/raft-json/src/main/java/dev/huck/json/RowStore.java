@@ -1,8 +1,9 @@
 package dev.huck.json;
 
 import com.fasterxml.jackson.databind.JavaType;
-import dev.huck.btree.CopyOnWriteBTree;
-import dev.huck.btree.ReadableBTree;
+import dev.huck.btree.CapturedTree;
+import dev.huck.btree.ReadableTree;
+import dev.huck.btree.WritableTree;
 import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,7 +18,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of a table, as bytes in a tree. Keeps the table's indexes up to date. */
-final class TableStore<K, V> extends TreeStore implements Rows<K, V> {
+final class RowStore<K, V> extends TreeStore implements Rows<K, V> {
     private final List<IndexStore<V>> indexes = new ArrayList<>();
 
     /** Null unless the table was a map in an earlier program. */
@@ -33,14 +34,13 @@ final class TableStore<K, V> extends TreeStore implements Rows<K, V> {
     /** What the constructor of the service has put in. */
     private List<Map.Entry<K, V>> initialRows = List.of();
 
-    TableStore(@Nullable Map<K, V> formerMap) {
+    RowStore(@Nullable Map<K, V> formerMap) {
         // A state in JSON replaces a hash map too, so that all nodes iterate in the same order.
         this.formerMap = formerMap instanceof HashMap ? new LinkedHashMap<>(formerMap) : formerMap;
         useFormerMap(formerMap != null);
     }
 
-    private TableStore(
-            TableStore<K, V> live, List<CopyOnWriteBTree.CapturedView> views, Map<TreeStore, TreeStore> copies) {
+    private RowStore(RowStore<K, V> live, List<CapturedTree> views, Map<TreeStore, TreeStore> copies) {
         super(live, views);
         formerMap = null;
         rowCodec = live.rowCodec;
@@ -49,8 +49,8 @@ final class TableStore<K, V> extends TreeStore implements Rows<K, V> {
     }
 
     /** Captures this table and its indexes. Adds the views that must be released, and the capture of each store. */
-    void capture(List<CopyOnWriteBTree.CapturedView> views, Map<TreeStore, TreeStore> copies) {
-        var unused = new TableStore<>(this, views, copies);
+    void capture(List<CapturedTree> views, Map<TreeStore, TreeStore> copies) {
+        var unused = new RowStore<>(this, views, copies);
     }
 
     /** Stands in for the codec while the type of the rows is unknown. */
@@ -111,7 +111,7 @@ final class TableStore<K, V> extends TreeStore implements Rows<K, V> {
     }
 
     IndexStore<V> addIndex(Function<? super V, ? extends Collection<?>> keys, boolean isUnique) {
-        if (transaction() != null || !(tree() instanceof CopyOnWriteBTree)) {
+        if (transaction() != null || !(tree() instanceof WritableTree)) {
             throw new IllegalStateException("an index must be created with the service, in a final field");
         }
         IndexStore<V> index = new IndexStore<>(this, keys, isUnique);
@@ -172,6 +172,8 @@ final class TableStore<K, V> extends TreeStore implements Rows<K, V> {
             throw new IllegalStateException("only a @Write can change the table " + name());
         } else if (isDropped) {
             throw new IllegalStateException("the table " + name() + " is retired");
+        } else if (transaction != null) {
+            transaction.requireRoom();
         }
     }
 
@@ -181,11 +183,13 @@ final class TableStore<K, V> extends TreeStore implements Rows<K, V> {
         byte[] encoded = rowCodec.encode(row, version());
         if (indexes.isEmpty()) {
             onChange(key);
+            count((long) key.length + encoded.length);
             return decodeIfPresent(liveTree().getAndPut(key, encoded));
         }
         V old = decodeIfPresent(tree().get(key));
         // The stored row lacks the components of later versions.
         change(key, old, version() < newestVersion ? decodeRow(encoded) : row);
+        count((long) key.length + encoded.length);
         liveTree().getAndPut(key, encoded);
         return old;
     }
@@ -210,6 +214,7 @@ final class TableStore<K, V> extends TreeStore implements Rows<K, V> {
         V old = decodeIfPresent(read(KeyRange.of(key)).get(key));
         if (old != null) {
             change(key, old, null);
+            count(key.length);
             liveTree().remove(key);
         }
         return old;
@@ -222,7 +227,7 @@ final class TableStore<K, V> extends TreeStore implements Rows<K, V> {
 
     @Override
     public Iterator<Map.Entry<K, V>> iterator(KeyRange range) {
-        Iterator<ReadableBTree.Entry> entries = range.iterator(read(range));
+        Iterator<ReadableTree.Entry> entries = range.iterator(read(range));
         return new Iterator<>() {
             private byte @Nullable [] last;
 
@@ -233,7 +238,7 @@ final class TableStore<K, V> extends TreeStore implements Rows<K, V> {
 
             @Override
             public Map.Entry<K, V> next() {
-                ReadableBTree.Entry entry = entries.next();
+                ReadableTree.Entry entry = entries.next();
                 last = entry.key();
                 return new Row(decodeKey(entry.key()), decodeRow(entry.value()));
             }
