@@ -66,6 +66,11 @@
       <groupId>dev.huck</groupId>
       <artifactId>huck-server</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>tables-rocksdb</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <!-- The baseline for Huck's RESP codec. -->
     <dependency>
       <groupId>io.netty</groupId>

@@ -19,8 +19,10 @@ final class PostgresBank implements AutoCloseable {
 
     @SuppressWarnings("InlineFormatString")
     private static final String SCHEMA = """
-            CREATE TABLE accounts (id int PRIMARY KEY, balance bigint NOT NULL CHECK (balance >= 0)) WITH (fillfactor = 90);
-            INSERT INTO accounts SELECT id, %d FROM generate_series(0, %d - 1) id;
+            CREATE TABLE accounts (id int PRIMARY KEY, balance bigint NOT NULL CHECK (balance >= 0), owner text, note text)
+                WITH (fillfactor = 90);
+            INSERT INTO accounts SELECT id, %d, 'owner' || id, repeat('n', 80) FROM generate_series(0, %d - 1) id;
+            CREATE INDEX ON accounts (owner);
             CREATE FUNCTION transfer(payer int, payee int, amount bigint) RETURNS void LANGUAGE plpgsql AS $$ BEGIN
                 UPDATE accounts SET balance = balance - amount WHERE id = payer;
                 UPDATE accounts SET balance = balance + amount WHERE id = payee;

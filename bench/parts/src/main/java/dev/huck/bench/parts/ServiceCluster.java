@@ -1,6 +1,7 @@
 package dev.huck.bench.parts;
 
 import dev.huck.bench.baseline.ScratchFolder;
+import dev.huck.bench.report.ProjectPaths;
 import dev.huck.client.HuckClient;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -15,16 +16,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** The processes of a typed service's nodes, with the JVM flags that the manual recommends. */
 final class ServiceCluster implements AutoCloseable {
     private final Class<?> mainClass;
     private final String heap;
-    private final ScratchFolder scratch = BenchmarkTempFolders.createEmpty();
+    private final String tableStore;
+    private final ScratchFolder scratch;
     private final Map<Integer, Process> nodes = new HashMap<>();
     private final List<Integer> ports = new ArrayList<>();
 
-    ServiceCluster(Class<?> mainClass, String heap) throws IOException {
+    ServiceCluster(Class<?> mainClass, String heap, String tableStore) throws IOException {
+        this.tableStore = tableStore;
+        scratch = new ScratchFolder(ProjectPaths.FOLDER.resolve(Path.of("target", "bench-tables-" + tableStore)));
         this.mainClass = mainClass;
         this.heap = heap;
     }
@@ -56,6 +61,8 @@ final class ServiceCluster implements AutoCloseable {
                 "-cp",
                 System.getProperty("java.class.path"),
                 mainClass.getName(),
+                "--table-store",
+                tableStore,
                 "-a",
                 address(number),
                 "-d",
@@ -87,11 +94,23 @@ final class ServiceCluster implements AutoCloseable {
         }
     }
 
-    /** Stops a node cleanly. */
-    void stop(int number) throws InterruptedException {
-        Process node = Objects.requireNonNull(nodes.get(number));
-        node.destroy();
-        node.waitFor();
+    /** Ends a node as {@code kill -9} does. */
+    void kill(int number) throws InterruptedException {
+        Objects.requireNonNull(nodes.remove(number)).destroyForcibly().waitFor();
+    }
+
+    /** Returns the greatest resident memory that any running node has had, in MiB. */
+    long peakResidentMebibytes() throws IOException {
+        long peak = 0;
+        for (Process node : nodes.values()) {
+            try (Stream<String> lines = Files.lines(Path.of("/proc", String.valueOf(node.pid()), "status"))) {
+                String line = lines.filter(each -> each.startsWith("VmHWM:"))
+                        .findFirst()
+                        .orElseThrow();
+                peak = Math.max(peak, Long.parseLong(line.replaceAll("\\D", "")) >> 10);
+            }
+        }
+        return peak;
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -28,7 +29,8 @@ public final class TablesCommand implements Callable<Integer> {
         MAPS,
         EMBEDDED,
         CLUSTER,
-        TRANSFERS
+        TRANSFERS,
+        DISK
     }
 
     @Option(names = "--rows", description = "the rows on the nodes (default: ${DEFAULT-VALUE})")
@@ -36,6 +38,11 @@ public final class TablesCommand implements Callable<Integer> {
 
     @Option(names = "--heap", description = "each node's heap (default: ${DEFAULT-VALUE})")
     private String heap = "1g";
+
+    @Option(
+            names = "--table-store",
+            description = "where the nodes of CLUSTER and TRANSFERS keep their tables (default: ${DEFAULT-VALUE})")
+    private String tableStore = "heap";
 
     @Option(names = "--parts", split = ",", description = "some of ${COMPLETION-CANDIDATES} (default: all)")
     private Set<Part> parts = EnumSet.allOf(Part.class);
@@ -65,37 +72,50 @@ public final class TablesCommand implements Callable<Integer> {
             }
         }
         if (parts.contains(Part.CLUSTER)) {
-            try (ServiceCluster cluster = new ServiceCluster(BenchmarkOrders.class, heap)) {
+            try (ServiceCluster cluster = new ServiceCluster(BenchmarkOrders.class, heap, tableStore)) {
                 measure(cluster);
             }
         }
         if (parts.contains(Part.TRANSFERS) && postgres == null) {
             System.out.println("SKIPPED transfers: --postgres is missing");
         } else if (parts.contains(Part.TRANSFERS) && postgres != null) {
-            BankComparison.run(postgres, heap);
+            BankComparison.besidePostgres(postgres, Math.toIntExact(rows), heap, tableStore);
+        }
+        if (parts.contains(Part.DISK)) {
+            BankComparison.diskBesideHeap(heap);
         }
         return 0;
     }
 
     private void measure(ServiceCluster cluster) throws Exception {
-        for (int number = 0; number < 3; number++) {
-            cluster.start(number);
-        }
+        cluster.start(0);
         try (HuckClient client = cluster.connect();
                 HuckClient admin = cluster.connect()) {
             BenchmarkOrders orders = client.as(BenchmarkOrders.class);
+            long start = System.nanoTime();
             for (long first = 0; first < rows; first += BATCH) {
                 orders.put(first, BATCH);
             }
+            System.out.printf(Locale.ROOT, "one node loads the rows: %.1f s%n", (System.nanoTime() - start) / 1e9);
+            for (int number = 1; number < 3; number++) {
+                System.out.printf(Locale.ROOT, "a new node joins: %.1f s%n", cluster.start(number));
+            }
             String term = info(admin, "raft_term");
-            printLongestWait("3 s without either", orders, () -> TimeUnit.SECONDS.sleep(3));
-            printLongestWait("a snapshot", orders, () -> admin.call(TIMEOUT, Command.of("RAFT", "SNAPSHOT", "NOW")));
-            printLongestWait("a comparison", orders, () -> admin.call(TIMEOUT, Command.of("RAFT", "COMPARE")));
+            printLongestWait("10 s without either", orders, () -> TimeUnit.SECONDS.sleep(10));
+            printLongestWait(
+                    "a backup",
+                    orders,
+                    () -> admin.call(TIMEOUT, Command.of("RAFT", "GROUP", "BACKUP"))
+                            .orThrow());
+            printLongestWait(
+                    "a comparison",
+                    orders,
+                    () -> admin.call(TIMEOUT, Command.of("RAFT", "COMPARE")).orThrow());
             System.out.println("election meanwhile: " + (term.equals(info(admin, "raft_term")) ? "no" : "yes"));
         }
-        cluster.stop(2);
-        System.out.printf(Locale.ROOT, "restart of a node: %.1f s%n", cluster.start(2));
-        System.out.printf(Locale.ROOT, "a new node joins: %.1f s%n", cluster.start(3));
+        System.out.println("greatest resident memory of a node: " + cluster.peakResidentMebibytes() + " MiB");
+        cluster.kill(2);
+        System.out.printf(Locale.ROOT, "restart of a killed node: %.1f s%n", cluster.start(2));
     }
 
     private static String info(HuckClient client, String field) {
@@ -118,13 +138,20 @@ public final class TablesCommand implements Callable<Integer> {
         });
         new Thread(running).start();
         long longest = 0;
-        for (long number = 0; !running.isDone(); number++) {
+        long begin = System.nanoTime();
+        long writes = 0;
+        for (; !running.isDone(); writes++) {
             long start = System.nanoTime();
-            orders.put(number % rows, 1);
+            orders.put(ThreadLocalRandom.current().nextLong(rows), 1);
             longest = Math.max(longest, System.nanoTime() - start);
         }
         running.get();
-        System.out.println(
-                "longest wait of a write during " + during + ": " + TimeUnit.NANOSECONDS.toMillis(longest) + " ms");
+        System.out.printf(
+                Locale.ROOT,
+                "longest wait of a write during %s: %d ms (%,d writes in %.1f s)%n",
+                during,
+                TimeUnit.NANOSECONDS.toMillis(longest),
+                writes,
+                (System.nanoTime() - begin) / 1e9);
     }
 }
