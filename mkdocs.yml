@@ -55,6 +55,7 @@ nav:
       - Write a service:
           - guide/typed-service.md
           - guide/tables.md
+          - guide/growth.md
           - guide/service-features.md
           - guide/state.md
           - guide/determinism.md

@@ -47,6 +47,11 @@
     </dependency>
     <dependency>
       <groupId>dev.huck</groupId>
+      <artifactId>tables-rocksdb</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
       <artifactId>raft-testkit</artifactId>
       <scope>test</scope>
     </dependency>

@@ -11,7 +11,8 @@ import java.util.Optional;
  * int overdue = byDeadline.to(now, false).size();
  * }</pre>
  *
- * <p>An index is a live view that can't be changed itself. Its {@link #size} takes logarithmic time.
+ * <p>An index is a live view that can't be changed itself. The {@link #size} of a range takes logarithmic time in the heap. On disk it
+ * reads the whole range, so prefer {@link #isEmpty} where that is enough. The size of a whole index takes constant time.
  *
  * @param <I> the keys
  * @param <V> the rows

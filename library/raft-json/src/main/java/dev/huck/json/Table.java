@@ -8,7 +8,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sorted map in a {@linkplain Machines#of typed service}, for any amount of data that fits into the heap:
+ * A sorted map in a {@linkplain Machines#of typed service}, in the heap or
+ * {@linkplain dev.huck.raft.api.Options#tableStore on disk}:
  *
  * <pre>{@code
  * private final Table<Long, Order> orders = Table.create();
@@ -20,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A table stores a copy of each key and row, and returns a new copy each time, whose collections are unmodifiable. So change a row by
  * {@link #put}. Neither keys nor rows may be null. Only a write or the constructor may change a table, also while it iterates over that
- * table. The size of a range takes logarithmic time.
+ * table. A write that changes more than 32 MiB of rows, index entries and timers is undone.
+ *
+ * <p>The size of a range takes logarithmic time in the heap. On disk it reads the whole range, so prefer {@link #isEmpty} where that is
+ * enough. The size of a whole table takes constant time.
  *
  * @param <K> a number, {@code String}, {@code UUID}, enum or time, in its natural order; or a record of those, which is ordered by its
  *     components, with null first

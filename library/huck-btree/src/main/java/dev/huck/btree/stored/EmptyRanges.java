@@ -8,8 +8,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ranges in which earlier scans have found no entry, so that later scans can skip them. A store has to step over each deleted key until
- * it has compacted its files. Without these ranges, taking the first entry of a queue would cost as much as all entries taken before.
+ * Ranges in which earlier scans have found only removed keys, so that later scans can skip them. A scan has to step over each key that was
+ * removed since the last commit. Without these ranges, taking the first entry of a queue would cost as much as all entries taken since then.
  */
 final class EmptyRanges {
     /** The ranges are forgotten at this size. Each then costs one slow scan again. */

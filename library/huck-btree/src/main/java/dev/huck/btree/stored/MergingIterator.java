@@ -29,8 +29,6 @@ final class MergingIterator implements Iterator<Entry> {
     /** The entry that {@link #hasNext} has announced, with the id in its key. */
     private @Nullable Entry next;
 
-    private boolean isFirst = true;
-
     MergingIterator(MergedTree tree, byte[] from, byte[] to, Direction direction) {
         this.tree = tree;
         this.direction = direction;
@@ -66,9 +64,7 @@ final class MergingIterator implements Iterator<Entry> {
     }
 
     private @Nullable Entry find() {
-        // A store does not tell how many deleted keys it has skipped. They are usually where a scan begins.
-        boolean hasSkipped = isFirst;
-        isFirst = false;
+        boolean hasSkipped = false;
         Entry found = null;
         byte[] at = begin;
         while (found == null && direction.precedes(at, end)) {

@@ -194,6 +194,7 @@ final class StoredTree extends MergedTree implements WritableTree {
     /** Forgets the changes, because the store has them now, or because they are given up. */
     void forgetChanges() {
         changes = new CopyOnWriteBTree(undoLog);
+        emptyRanges = new EmptyRanges();
         changeCount++;
     }
 
@@ -211,7 +212,6 @@ final class StoredTree extends MergedTree implements WritableTree {
         id = otherId;
         size = entries;
         estimatedBytes = bytes;
-        emptyRanges = new EmptyRanges();
         forgetChanges();
     }
 
