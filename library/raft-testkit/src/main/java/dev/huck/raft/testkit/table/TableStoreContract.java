@@ -143,7 +143,7 @@ public abstract class TableStoreContract extends TableStoreMapContract {
         Map<Path, ByteBuffer> files = readFiles(folder("store"));
         Path largest = Collections.max(
                 files.keySet(),
-                Comparator.comparing(
+                Comparator.comparingInt(
                         name -> Objects.requireNonNull(files.get(name)).capacity()));
         damage(files, largest, 1, expected);
     }
