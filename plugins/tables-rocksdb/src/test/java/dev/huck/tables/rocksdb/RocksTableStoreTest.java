@@ -227,7 +227,7 @@ class RocksTableStoreTest {
 
     @Test
     @Tag("ci")
-    @SuppressWarnings("try") // The disk only has to stay mounted.
+    @SuppressWarnings({"try", "StreamResourceLeak"}) // The disk only has to stay mounted, and concat closes its parts.
     void haltedProcessLeavesNoLibraryEvenIfAFolderIsNoexec(@TempDir Path mountPoint) throws Exception {
         try (SmallDisk unused = SmallDisk.mount(mountPoint, "64m,noexec")) {
             assertEquals("opened", openAndHalt(mountPoint.resolve("a"), folder.resolve("a")));
