@@ -6,10 +6,8 @@ import dev.huck.btree.ReadableTree;
 import dev.huck.btree.UndoLog;
 import dev.huck.btree.WritableTree;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -23,6 +21,7 @@ final class TableRestorer {
     private final TableState state;
     private final ServiceSchema schema;
     private final TableSnapshotReader snapshot;
+    private final IndexCheck indexes = new IndexCheck();
 
     TableRestorer(TableState state, ServiceSchema schema, TableSnapshotReader snapshot) {
         this.state = state;
@@ -34,6 +33,13 @@ final class TableRestorer {
     void loadTrees(Migrations migrations) throws IOException {
         state.restore(snapshot.version, snapshot.droppedVersion, snapshot.fieldSignalDue);
         state.setFull(snapshot.isFull);
+        state.fields().indexes().forEach((field, index) -> {
+            boolean isSaved = state.isInUse(field) && snapshot.firstMissingRows.containsKey(index.name());
+            index.setFirstMissing(isSaved ? snapshot.firstMissingRows.get(index.name()) : new byte[0]);
+            if (state.isInUse(field) && !isSaved) {
+                migrations.begin(TableMigrations.nameOfBuild(index));
+            }
+        });
         Set<TreeStore> loaded = new HashSet<>();
         for (var tree = snapshot.nextTree(); tree != null; tree = snapshot.nextTree()) {
             loaded.add(load(tree));
@@ -43,18 +49,9 @@ final class TableRestorer {
                 table.getValue().reset();
             }
         }
-        for (var each : state.fields().indexes().entrySet()) {
-            IndexStore<?> index = each.getValue();
-            if (state.isInUse(each.getKey()) && !loaded.contains(index)) {
-                index.liveTree().clear();
-                index.setFirstMissing(new byte[0]);
-                migrations.begin(TableMigrations.nameOfBuild(index));
-            }
-        }
-        if (!state.trees().hasCheckedEntries()) {
-            for (RowStore<?, ?> table : state.fields().tables().values()) {
-                verifyIndexes(table);
-            }
+        IndexStore<?> changed = indexes.changedIndex().orElse(null);
+        if (changed != null) {
+            throw changed(changed);
         }
     }
 
@@ -79,8 +76,14 @@ final class TableRestorer {
         JavaType rowType = field.type().containedTypeOrUnknown(1);
         BinaryCodec converter =
                 isIndex || hasSameLayout(saved.type(), rowType, false) ? null : BinaryCodecs.forRow(rowType);
+        TableSnapshotReader.EntryConsumer check = indexes.consumerFor(store);
         if (tree.isReference() && converter == null) {
             snapshot.readReference(store.liveTree());
+            boolean isPlainTable =
+                    store instanceof RowStore<?, ?> table && table.indexes().isEmpty();
+            if (!isPlainTable && !state.trees().hasCheckedEntries()) {
+                passOn(store.tree(), check);
+            }
         } else {
             WritableTree.Loader loader = store.liveTree().loader();
             readEntries(tree, (key, value) -> {
@@ -89,14 +92,12 @@ final class TableRestorer {
                 if (!loader.append(key, row)) {
                     throw new IOException("the snapshot is damaged: the keys of " + saved.name() + " are out of order");
                 }
+                check.accept(key, row);
             });
             loader.finish();
         }
-        if (store instanceof IndexStore<?> index) {
-            index.setFirstMissing(tree.firstMissing());
-            if (index.isUnique() != saved.isUnique()) {
-                throw changed(index);
-            }
+        if (store instanceof IndexStore<?> index && index.isUnique() != saved.isUnique()) {
+            throw changed(index);
         }
         return store;
     }
@@ -119,11 +120,15 @@ final class TableRestorer {
         }
         WritableTree stored = state.trees().create(new UndoLog());
         snapshot.readReference(stored);
-        for (Iterator<ReadableTree.Entry> each = stored.iterator(new byte[0], null, false); each.hasNext(); ) {
+        passOn(stored, consumer);
+        stored.clear();
+    }
+
+    private static void passOn(ReadableTree tree, TableSnapshotReader.EntryConsumer consumer) throws IOException {
+        for (Iterator<ReadableTree.Entry> each = tree.iterator(new byte[0], null, false); each.hasNext(); ) {
             ReadableTree.Entry entry = each.next();
             consumer.accept(entry.key(), entry.value());
         }
-        stored.clear();
     }
 
     private static IOException missing(String what) {
@@ -152,42 +157,6 @@ final class TableRestorer {
             throw new IOException(
                     "the data of " + saved.name() + " does not fit this program: " + e.getOriginalMessage(), e);
         }
-    }
-
-    /** Compares the sum of the hashes of each index's entries with the sum that this program computes from the rows. */
-    private <V> void verifyIndexes(RowStore<?, V> table) throws IOException {
-        List<IndexStore<V>> indexes = table.indexes();
-        if (indexes.isEmpty()) {
-            return;
-        }
-        long[] sums = new long[indexes.size()];
-        try {
-            table.tree().visit(new byte[0], (rowKey, marked, bytes, offset, length) -> {
-                V row = table.decodeRow(Arrays.copyOfRange(bytes, offset, offset + length));
-                for (int i = 0; i < sums.length; i++) {
-                    for (byte[] key : indexes.get(i).keysOf(rowKey, row)) {
-                        sums[i] += hash(IndexStore.entryKey(key, rowKey));
-                    }
-                }
-                return true;
-            });
-        } catch (RuntimeException e) {
-            throw new IOException("this program can't index a row of the table " + table.name() + ": " + e, e);
-        }
-        for (int i = 0; i < sums.length; i++) {
-            int at = i;
-            indexes.get(i).tree().visit(new byte[0], (key, marked, bytes, offset, length) -> {
-                sums[at] -= hash(key);
-                return true;
-            });
-            if (sums[i] != 0) {
-                throw changed(indexes.get(i));
-            }
-        }
-    }
-
-    private static long hash(byte[] key) {
-        return Hashes.of(key, 0, key.length);
     }
 
     /** Sets the fields of immutable types. */

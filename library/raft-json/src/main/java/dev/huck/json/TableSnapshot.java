@@ -70,11 +70,10 @@ final class TableSnapshot implements Snapshot, ComparableState {
         ByteWriter fields = new ByteWriter();
         values.forEach(value -> fields.writeString(value.field().name()).writeArray(encode(value)));
         writeBlock(fields.toByteArray(), out);
+        writeBlock(describeIndexes(), out);
         out.writeInt(trees.size());
         for (TreeStore store : trees.values()) {
-            byte[] firstMissing = store instanceof IndexStore<?> index ? index.firstMissing() : null;
-            ByteWriter title = new ByteWriter().writeString(store.name());
-            writeBlock((firstMissing == null ? title : title.writeArray(firstMissing)).toByteArray(), out);
+            writeBlock(new ByteWriter().writeString(store.name()).toByteArray(), out);
             if (store.tree() instanceof CapturedTree tree && tree.isReference()) {
                 out.writeInt(STORED);
                 tree.writeReference(out);
@@ -82,6 +81,21 @@ final class TableSnapshot implements Snapshot, ComparableState {
                 writeEntries(store.tree(), out);
             }
         }
+    }
+
+    /** Says which rows each index covers. That precedes the rows, so that a restore can check the indexes in one pass. */
+    private byte[] describeIndexes() {
+        ByteWriter indexes = new ByteWriter();
+        for (TreeStore store : trees.values()) {
+            if (store instanceof IndexStore<?> index) {
+                byte[] firstMissing = index.firstMissing();
+                indexes.writeString(index.name()).writeByte(firstMissing == null ? 0 : 1);
+                if (firstMissing != null) {
+                    indexes.writeArray(firstMissing);
+                }
+            }
+        }
+        return indexes.toByteArray();
     }
 
     private byte[] encode(TableState.Value value) {

@@ -15,11 +15,8 @@ final class TableSnapshotReader {
         void accept(byte[] key, byte[] value) throws IOException;
     }
 
-    /**
-     * @param firstMissing null unless this is an index that is being built
-     * @param isReference whether a reference follows in place of the entries
-     */
-    record Tree(ServiceSchema.Stored description, byte @Nullable [] firstMissing, boolean isReference) {}
+    /** @param isReference whether a reference follows in place of the entries */
+    record Tree(ServiceSchema.Stored description, boolean isReference) {}
 
     final int version;
     final int droppedVersion;
@@ -27,6 +24,9 @@ final class TableSnapshotReader {
     final boolean isFull;
     final ServiceSchema schema;
     final Map<String, byte[]> values = new LinkedHashMap<>();
+
+    /** The first row that each index lacks, by the name of the index; null for a complete index. */
+    final Map<String, byte @Nullable []> firstMissingRows = new LinkedHashMap<>();
 
     private final DataInput in;
     private int treesLeft;
@@ -44,6 +44,9 @@ final class TableSnapshotReader {
         schema = ServiceSchema.parse(new String(readBlock().readRest(), StandardCharsets.UTF_8));
         for (ByteReader fields = readBlock(); fields.hasRemaining(); ) {
             values.put(fields.readString(), fields.readArray());
+        }
+        for (ByteReader indexes = readBlock(); indexes.hasRemaining(); ) {
+            firstMissingRows.put(indexes.readString(), indexes.readByte() == 0 ? null : indexes.readArray());
         }
         treesLeft = in.readInt();
     }
@@ -77,10 +80,7 @@ final class TableSnapshotReader {
         treesLeft--;
         ByteReader title = readBlock();
         firstLength = in.readInt();
-        return new Tree(
-                describe(title.readString()),
-                title.hasRemaining() ? title.readArray() : null,
-                firstLength == TableSnapshot.STORED);
+        return new Tree(describe(title.readString()), firstLength == TableSnapshot.STORED);
     }
 
     void readReference(WritableTree empty) throws IOException {

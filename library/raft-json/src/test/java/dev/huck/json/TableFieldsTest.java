@@ -223,7 +223,10 @@ class TableFieldsTest {
             }
         }
         ServiceDriver node = new ServiceDriver(Many.class, new Timers());
-        node.apply("add", 90, new byte[1 << 20]);
+        assertFails(CommandException.class, "TOOBIG", () -> node.apply("add", 90, new byte[1 << 20]));
+        for (int i = 0; i < 9; i++) {
+            node.apply("add", 10, new byte[1 << 20]);
+        }
         node.apply("add", 1, new byte[1]);
         ServiceDriver restored = new ServiceDriver(Many.class, new Timers()).restore(node.machine.snapshot());
         assertEquals(91, restored.metric("huck_service_timers"));
