@@ -340,6 +340,7 @@ public final class SimCluster {
         SimEnvironment environment = new SimEnvironment(
                 world, process, network, profile, io, () -> faultsEnded ? 0 : late, () -> forgetLog(host));
         process.run("open", () -> {
+            corruption.onStart(process);
             Options.Builder options = setup.options(host, event -> corruption.onNodeEvent(process, event));
             application().configure(process, options);
             SimNodeHandle node = factory.open(

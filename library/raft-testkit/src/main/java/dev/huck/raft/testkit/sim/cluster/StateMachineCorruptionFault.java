@@ -72,6 +72,13 @@ public final class StateMachineCorruptionFault {
         }
     }
 
+    /** A restarted node may still have the corrupted state, and then copies it before its listener hears of the difference. */
+    void onStart(SimProcess process) {
+        if (isCorrupted && process.host() == victim) {
+            process.allowSnapshots();
+        }
+    }
+
     /** Called when a command is applied; returns how to corrupt the state machine. */
     BitFlipTarget flip(SimProcess process, long position) {
         if (!isArmed() || process.host() != victim) {
