@@ -25,7 +25,6 @@ import dev.huck.runtime.queue.QueuedClientCommand.Tracking;
 import dev.huck.runtime.queue.QueuedRead;
 import dev.huck.runtime.queue.QueuedWrite;
 import dev.huck.runtime.queue.ReplyQueue;
-import dev.huck.runtime.reply.ApplicationErrors;
 import dev.huck.runtime.reply.ExactlyOneReplyGuard;
 import dev.huck.runtime.request.Proposer;
 import dev.huck.runtime.request.StalenessTracker;
@@ -487,7 +486,7 @@ final class ReadExecutor {
             }
             read.run(state.readContext(), guard);
         } catch (Throwable e) {
-            guard.replace(ApplicationErrors.inRead(command, e));
+            guard.failRead(command, e);
         }
         guard.end(command);
     }

@@ -1,5 +1,6 @@
 package dev.huck.runtime.feed;
 
+import dev.huck.btree.stored.TableStoreError;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Metric;
 import dev.huck.raft.api.Reply;
@@ -103,6 +104,8 @@ public final class FeedReader {
             reply.value(query.apply(state.clients().feed()));
         } catch (CommandException e) {
             reply.error(ApplicationErrors.message(e));
+        } catch (TableStoreError e) {
+            reply.error(ApplicationErrors.UNREADABLE_TABLES);
         }
     }
 

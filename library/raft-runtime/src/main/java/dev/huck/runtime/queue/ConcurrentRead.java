@@ -4,7 +4,6 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.ReadHandler;
-import dev.huck.runtime.reply.ApplicationErrors;
 import dev.huck.runtime.reply.ExactlyOneReplyGuard;
 import dev.huck.runtime.reply.RecordedReply;
 
@@ -53,7 +52,7 @@ public final class ConcurrentRead {
         try {
             handler.run(context, command, guard);
         } catch (Throwable e) {
-            guard.replace(ApplicationErrors.inRead(command, e));
+            guard.failRead(command, e);
         }
         guard.end(command);
     }

@@ -11,6 +11,10 @@ import org.slf4j.LoggerFactory;
 
 /** Logs exceptions thrown by application code, and turns them into error replies for the client. */
 public final class ApplicationErrors {
+    /** The reply to a read that a failure of the table store has ended. The application is not to blame, and other nodes can answer. */
+    public static final String UNREADABLE_TABLES =
+            "MACHINE this node can't read its tables, and is stopping; nothing was done, ask another node";
+
     private static final Logger LOG = LoggerFactory.getLogger(ApplicationErrors.class);
     /**
      * After this many exceptions, only every thousandth is logged: a client that triggers a bug can repeat it a million

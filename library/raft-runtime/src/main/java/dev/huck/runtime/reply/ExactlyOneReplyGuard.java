@@ -1,5 +1,6 @@
 package dev.huck.runtime.reply;
 
+import dev.huck.btree.stored.TableStoreError;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.spi.ReplySink;
@@ -192,6 +193,16 @@ public final class ExactlyOneReplyGuard implements Reply {
      */
     public long alternateHash() {
         return hash.alternate();
+    }
+
+    /** Replaces the reply to a read that has thrown something. */
+    public void failRead(Object what, Throwable thrown) {
+        if (thrown instanceof TableStoreError) {
+            author = null;
+            replace(ApplicationErrors.UNREADABLE_TABLES);
+        } else {
+            replace(ApplicationErrors.inRead(what, thrown));
+        }
     }
 
     /** Discards the part of the reply that was already written, and writes an error instead. */
