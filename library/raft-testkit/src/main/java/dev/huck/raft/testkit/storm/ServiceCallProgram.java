@@ -1,5 +1,6 @@
 package dev.huck.raft.testkit.storm;
 
+import dev.huck.common.WaitingCommands;
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Answer.Outcome;
 import dev.huck.raft.api.Client;
@@ -8,9 +9,12 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.testkit.storm.program.StormProgram;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
@@ -25,17 +29,21 @@ final class ServiceCallProgram<T> implements StormProgram {
     /** The proxy measures its timeout in real time, so the timeout must never expire. */
     private static final Duration NO_TIMEOUT = Duration.ofDays(1000);
 
+    private static final String DRAWN_KEY_PREFIX = WaitingCommands.CALL + ":";
+
     private final Semaphore callersTurn = new Semaphore(0);
     private final Semaphore simulatorsTurn = new Semaphore(0);
     private final Thread caller = new Thread(this::callUntilFinished, "huck-storm-caller");
     private final T service;
     private final ServiceCalls<T> calls;
     private final RandomGenerator random;
+    private final long seed;
 
     // The semaphores order all accesses to these fields.
     private @Nullable Command pending;
     private @Nullable Answer answer;
     private @Nullable Throwable failure;
+    private long drawnKeys;
     private boolean wasUnanswered;
     private boolean isStarted;
     private boolean isFinishing;
@@ -50,6 +58,7 @@ final class ServiceCallProgram<T> implements StormProgram {
     ServiceCallProgram(Class<T> service, ServiceCalls<T> calls, long seed) {
         this.service = new SimulatedClient().as(service, NO_TIMEOUT);
         this.calls = calls;
+        this.seed = seed;
         random = new Random(seed);
         caller.setDaemon(true);
     }
@@ -160,11 +169,23 @@ final class ServiceCallProgram<T> implements StormProgram {
         return hasEnded;
     }
 
+    /** A waiting call begins with its time limit and its key, which the proxy takes from the real clock and from real randomness. */
+    private Command repeatable(Command call) {
+        Object[] arguments = new Object[call.count()];
+        Arrays.setAll(arguments, call::bytes);
+        String key = new String(call.bytes(0), StandardCharsets.ISO_8859_1).replaceFirst("\\d+:", "");
+        if (key.startsWith(DRAWN_KEY_PREFIX)) {
+            key = DRAWN_KEY_PREFIX + new UUID(seed, ++drawnKeys);
+        }
+        arguments[0] = (NO_TIMEOUT.toMillis() + ":" + key).getBytes(StandardCharsets.ISO_8859_1);
+        return Command.of(call.name(), arguments);
+    }
+
     /** Blocks the caller until the simulated cluster has answered. */
     private final class SimulatedClient implements Client {
         @Override
         public CompletionStage<Answer> ask(Command command) {
-            pending = command;
+            pending = command.name().equals(WaitingCommands.CALL) ? repeatable(command) : command;
             yieldTurn();
             return CompletableFuture.completedFuture(Objects.requireNonNull(answer));
         }
