@@ -11,5 +11,6 @@ module dev.huck.btree {
             dev.huck.raft.runtime;
     exports dev.huck.btree.stored to
             dev.huck.json,
-            dev.huck.raft.runtime;
+            dev.huck.raft.runtime,
+            dev.huck.raft.testkit;
 }

@@ -2,6 +2,7 @@
 @org.jspecify.annotations.NullMarked
 module dev.huck.raft.testkit {
     requires transitive dev.huck.raft.api;
+    requires dev.huck.btree;
     requires dev.huck.common;
     requires com.fasterxml.jackson.core;
     requires dev.huck.raft.core;

@@ -80,6 +80,7 @@ public final class TestCluster
     private final List<Map<String, Supplier<? extends Machine>>> programs = new ArrayList<>();
 
     private Consumer<Options.Builder> change = nothing -> {};
+    private final Map<Integer, Consumer<Options.Builder>> changesOfNodes = new LinkedHashMap<>();
     private final Map<String, Supplier<? extends Machine>> kinds = new LinkedHashMap<>();
     private final List<Consumer<Options.Builder>> leaderTasks = new ArrayList<>();
     private final RestartCheck restarts = new RestartCheck();
@@ -117,6 +118,26 @@ public final class TestCluster
      */
     public TestCluster options(Consumer<Options.Builder> more) {
         change = more;
+        return this;
+    }
+
+    /**
+     * Changes the options of one node, after those of all nodes: {@code options(0, each -> each.tableStore("rocksdb"))}. Once the
+     * cluster has started, the change takes effect at the node's next {@linkplain #restart restart} or upgrade.
+     *
+     * @param number the node's number, from 0
+     * @param more is called with the node's options builder
+     * @return this cluster
+     */
+    public TestCluster options(int number, Consumer<Options.Builder> more) {
+        Objects.checkIndex(number, size);
+        if (folder == null) {
+            changesOfNodes.merge(number, more, Consumer::andThen);
+        } else {
+            Options.Builder changed = options.get(number).toBuilder();
+            more.accept(changed);
+            options.set(number, changed.build());
+        }
         return this;
     }
 
@@ -194,6 +215,7 @@ public final class TestCluster
             }
             leaderTasks.forEach(task -> task.accept(each));
             change.accept(each);
+            changesOfNodes.getOrDefault(number, nothing -> {}).accept(each);
             each.address("127.0.0.1:" + Ports.free()).directory(directory(number));
             if (number > 0) {
                 each.join(nodes.get(0).address());

@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * character set, and in system properties, are not found. If the classes can't be copied, a line that starts with
  * {@code SKIPPED} says why. A storm with {@link #programs} needs at least two seeds for these runs.
  *
+ * <p><b>Tables.</b> Each node keeps the tables of a typed service in the heap or in a simulated store on disk, and may move them when
+ * it restarts.
+ *
  * <p><b>State on disk.</b> A state machine that implements {@link dev.huck.raft.api.DiskState} runs with its real store
  * in temporary folders. After a crash, also within {@code restore} or {@code commit}, its node continues from a copy of
  * the folder that was taken without {@code close}. States are compared after each commit, rollback and open. The copy

@@ -38,6 +38,15 @@ public final class MemoryTableStore implements TableStore {
      */
     public synchronized MemoryTableStore reopen() {
         close();
+        return copy();
+    }
+
+    /**
+     * Copies this store, as a backup of its files would.
+     *
+     * @return an open store with all batches that were written
+     */
+    public synchronized MemoryTableStore copy() {
         return new MemoryTableStore(latest(), puts);
     }
 

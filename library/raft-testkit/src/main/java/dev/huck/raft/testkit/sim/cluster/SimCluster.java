@@ -338,7 +338,14 @@ public final class SimCluster {
             profile.happened(SimFaultKind.LATE_TIMERS);
         }
         SimEnvironment environment = new SimEnvironment(
-                world, process, network, profile, io, () -> faultsEnded ? 0 : late, () -> forgetLog(host));
+                world,
+                process,
+                network,
+                profile,
+                io,
+                () -> faultsEnded ? 0 : late,
+                () -> forgetLog(host),
+                choices -> crashesAgain(host, choices));
         process.run("open", () -> {
             corruption.onStart(process);
             Options.Builder options = setup.options(host, event -> corruption.onNodeEvent(process, event));
@@ -359,10 +366,7 @@ public final class SimCluster {
         Supplier<Machine> machines = () -> process.machine(application().machine(process, setup.trouble(process)));
         DiskStateUseCheck use = new DiskStateUseCheck(world::violated, "n" + (host.number() + 1));
         SimRandom choices = world.random("store " + process.number());
-        BooleanSupplier extraCrash = () -> !faultsEnded
-                && !host.isReverted()
-                && !host.isPermanentlyDown()
-                && profile.happens(choices, SimFaultKind.CRASH_AGAIN);
+        BooleanSupplier extraCrash = () -> crashesAgain(host, choices);
         return () -> {
             Machine machine = machines.get();
             CrashableStore store = profile.happens(choices, SimFaultKind.DISK_STATE)
@@ -374,6 +378,13 @@ public final class SimCluster {
             use.created();
             return new CrashableDiskMachine(world, process, store, use, io, extraCrash);
         };
+    }
+
+    private boolean crashesAgain(SimHost host, SimRandom choices) {
+        return !faultsEnded
+                && !host.isReverted()
+                && !host.isPermanentlyDown()
+                && profile.happens(choices, SimFaultKind.CRASH_AGAIN);
     }
 
     /** Returns the host whose clock is slow while all other clocks are fast; null if there is none. */

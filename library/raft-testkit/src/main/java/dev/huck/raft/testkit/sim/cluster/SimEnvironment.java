@@ -16,10 +16,13 @@ import dev.huck.runtime.cluster.ConsensusLimits;
 import dev.huck.runtime.env.Disk;
 import dev.huck.runtime.env.EventThread;
 import dev.huck.runtime.env.NodeEnvironment;
+import dev.huck.runtime.env.TableStoreFolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.DoubleSupplier;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** The simulated clock, threads, disk and transport that a node's process gets instead of the real ones. */
 class SimEnvironment implements NodeEnvironment {
@@ -31,10 +34,12 @@ class SimEnvironment implements NodeEnvironment {
     private final SimIoModel cost;
     private final DoubleSupplier lateTimers;
     private final Runnable logSetAside;
+    private final Predicate<SimRandom> extraCrash;
 
     /**
      * @param lateTimers returns the current probability that a timer fires late
      * @param logSetAside replaces the host's log by an empty log
+     * @param extraCrash decides whether the process dies in a write to its tables
      */
     SimEnvironment(
             SimWorld world,
@@ -43,7 +48,9 @@ class SimEnvironment implements NodeEnvironment {
             SimulationRunProfile profile,
             SimIoModel cost,
             DoubleSupplier lateTimers,
-            Runnable logSetAside) {
+            Runnable logSetAside,
+            Predicate<SimRandom> extraCrash) {
+        this.extraCrash = extraCrash;
         this.logSetAside = logSetAside;
         this.lateTimers = lateTimers;
         this.world = world;
@@ -56,7 +63,7 @@ class SimEnvironment implements NodeEnvironment {
 
     /** Creates the environment of a replica's folder. */
     SimEnvironment(SimEnvironment node, SimProcess process, SimIoModel cost, Runnable logSetAside) {
-        this(node.world, process, node.network, node.profile, cost, node.lateTimers, logSetAside);
+        this(node.world, process, node.network, node.profile, cost, node.lateTimers, logSetAside, node.extraCrash);
     }
 
     /** Creates a copy for a subclass. */
@@ -121,6 +128,13 @@ class SimEnvironment implements NodeEnvironment {
     @Override
     public Path stateFolder() {
         return Path.of("state");
+    }
+
+    /** A node whose state machine has no tables does not use the folder. */
+    @Override
+    public @Nullable TableStoreFolder tableStore() {
+        TableStoreFolder folder = new SimTableStoreFolder(world, process, cost, extraCrash);
+        return folder.exists() || folder.isChosen() ? folder : null;
     }
 
     @Override

@@ -71,11 +71,16 @@ final class DiskFaultInjector {
 
     /**
      * Damages one of several intact snapshots, or one of the two copies of the node file, which the next start repairs.
-     * Sometimes damages all snapshots or both copies.
+     * Sometimes damages all snapshots, both copies, or the tables on disk.
      */
     boolean rot(SimHost host, SimRandom random) {
         if (!host.isUp() || !operator.areOthersIntact(host)) {
             return false;
+        }
+        if (host.stateFolder().hasTables() && random.nextBoolean()) {
+            world.trace(host.number(), "its tables rot");
+            host.stateFolder().rotTables();
+            return true;
         }
         List<String> snapshots = host.intactSnapshots();
         boolean all = random.nextInt(4) == 0;

@@ -233,7 +233,7 @@ public final class SimHost {
         return intactSnapshots().stream()
                 .filter(name -> !disk.isMarker(name))
                 .mapToLong(SimHost::snapshotIndex)
-                .reduce(stateFolder.committedIndex(), Math::max);
+                .reduce(stateFolder.hasRottenTables() ? 0 : stateFolder.committedIndex(), Math::max);
     }
 
     /**
@@ -241,7 +241,7 @@ public final class SimHost {
      * start.
      */
     public boolean isDamaged() {
-        return rotten || log.isDamaged() || lacksSnapshot() || trustsRottenSnapshot();
+        return rotten || stateFolder.hasRottenTables() || log.isDamaged() || lacksSnapshot() || trustsRottenSnapshot();
     }
 
     /**
@@ -415,6 +415,7 @@ public final class SimHost {
     public boolean powerCut(boolean counted) {
         List<LogPosition> before = log.acknowledged();
         boolean lost = log.powerCut(random);
+        stateFolder.powerCut(random);
         suspect |= counted;
         recordLostEntries(before);
         lost |= disk.powerCut(random);

@@ -1,5 +1,6 @@
 package dev.huck.raft.testkit.sim.world;
 
+import dev.huck.btree.stored.TableStoreError;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.admin.Role;
@@ -368,8 +369,8 @@ public final class SimProcess {
             stopAfterDiskFailure();
             return;
         }
-        if (thread.equals("machine")
-                && cause instanceof HuckException.StorageFailed
+        if ((thread.equals("machine") || thread.startsWith("group-machine"))
+                && (cause instanceof HuckException.StorageFailed || cause instanceof TableStoreError)
                 && hasDiskFailed()
                 && node != null) {
             run("failure handler", node::abort); // The store of a state on disk has failed.

@@ -1,11 +1,21 @@
 package dev.huck.raft.testkit.sim.world;
 
+import dev.huck.btree.stored.StoredTrees;
+import dev.huck.raft.api.CommitPoint;
+import dev.huck.raft.api.spi.TableStore;
+import dev.huck.raft.testkit.table.MemoryTableStore;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Collections;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
-/** The folder in which a state machine on a simulated host keeps its state, as the host's next process finds it. */
+/** The folder in which a state machine on a simulated host keeps its state or its tables, as the host's next process finds it. */
 public final class SimStateFolder {
     private SortedMap<String, byte[]> files = Collections.emptySortedMap();
     private long committedIndex;
@@ -13,6 +23,12 @@ public final class SimStateFolder {
     private long interruptedIndex;
 
     private boolean isUsed;
+
+    /** Null unless a service's tables are on disk. */
+    private @Nullable MemoryTableStore tables;
+
+    private boolean hasRottenTables;
+    private boolean areTablesMarkedDamaged;
 
     /** Returns the contents of the files by their relative paths. The arrays must not be changed. */
     public SortedMap<String, byte[]> files() {
@@ -64,12 +80,77 @@ public final class SimStateFolder {
         return false;
     }
 
+    public boolean hasTables() {
+        return tables != null;
+    }
+
+    /** Opens the table store, or creates it. As with a real store, what the new process finds is durable from then on. */
+    public TableStore openTables() {
+        MemoryTableStore opened = tables == null ? new MemoryTableStore() : tables.reopen();
+        tables = opened;
+        onTablesSynced();
+        return opened;
+    }
+
+    /** Reads the index of the last commit from the table store, all of whose batches must be durable. */
+    public void onTablesSynced() {
+        try (StoredTrees trees = StoredTrees.open(Objects.requireNonNull(tables).copy(), () -> 0)) {
+            DataInputStream commit = new DataInputStream(new ByteArrayInputStream(trees.committedState()));
+            committed(
+                    commit.available() == 0
+                            ? 0
+                            : CommitPoint.fromBytes(commit.readNBytes(commit.readInt()))
+                                    .index());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    public void deleteTables() {
+        tables = null;
+        hasRottenTables = false;
+        areTablesMarkedDamaged = false;
+        committed(0);
+        isUsed = false;
+    }
+
+    /** Damages the table store, so that sooner or later it fails to open or to read. */
+    public void rotTables() {
+        hasRottenTables = true;
+    }
+
+    public boolean hasRottenTables() {
+        return hasRottenTables;
+    }
+
+    public void markTablesDamaged() {
+        areTablesMarkedDamaged = true;
+    }
+
+    public boolean areTablesMarkedDamaged() {
+        return areTablesMarkedDamaged;
+    }
+
+    /** Loses some of the table store's newest batches that are not synced. */
+    void powerCut(SimRandom random) {
+        if (tables != null) {
+            tables = tables.crash(random.nextLong());
+            areTablesMarkedDamaged &= random.nextBoolean();
+            onTablesSynced();
+        }
+    }
+
     SimStateFolder copy() {
         SimStateFolder copy = new SimStateFolder();
         copy.files = files;
         copy.committedIndex = committedIndex;
         copy.interruptedIndex = interruptedIndex;
         copy.isUsed = isUsed;
+        if (tables != null) {
+            copy.tables = tables.copy();
+            copy.hasRottenTables = hasRottenTables;
+            copy.onTablesSynced();
+        }
         return copy;
     }
 }
