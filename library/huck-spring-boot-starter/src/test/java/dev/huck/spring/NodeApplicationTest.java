@@ -10,6 +10,7 @@ import dev.huck.harness.Await;
 import dev.huck.harness.BackgroundProgram;
 import dev.huck.harness.ProgramResult;
 import dev.huck.json.Machines;
+import dev.huck.json.Table;
 import dev.huck.metrics.HuckMetrics;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.ForwardingMachine;
@@ -21,6 +22,7 @@ import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.testkit.cluster.Ports;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -90,6 +92,36 @@ class NodeApplicationTest {
                 SimpleMeterRegistry meters = new SimpleMeterRegistry();
                 application.getBean(HuckMetrics.class).bindTo(meters);
                 assertEquals(1, meters.get("huck.has.leader").gauge().value());
+            }
+        }
+    }
+
+    @HuckService
+    static class InTable implements Counter {
+        private final Table<Long, String> numbers = Table.create();
+
+        @Override
+        public long increment() {
+            numbers.put(value() + 1, "counted");
+            return value();
+        }
+
+        @Override
+        public long value() {
+            return numbers.size();
+        }
+    }
+
+    @Test
+    @Tag("ci")
+    void propertyMovesTheTablesToTheDiskAndBack() {
+        String address = "--huck.node.address=127.0.0.1:" + Ports.free();
+        long count = 0;
+        for (String store : List.of("rocksdb", "rocksdb", "heap")) {
+            try (var application = node(folder, InTable.class)
+                    .run(address, "--huck.node.table-store=" + store, "--huck.node.table-store-memory-bytes=32MB")) {
+                assertEquals(++count, application.getBean(Counter.class).increment());
+                assertEquals(store.equals("rocksdb"), Files.exists(folder.resolve("state.tables-rocksdb")));
             }
         }
     }

@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,6 +32,8 @@ import org.junit.jupiter.api.Timeout;
 /** Changes the program of a service that has data. */
 class MigrationTest {
     private static final int ROWS = 2_500;
+
+    StoreKind stores = StoreKind.HEAP;
 
     record User(String mail, int age) {}
 
@@ -122,14 +123,14 @@ class MigrationTest {
         }
     }
 
-    private static ServiceDriver filled(Users implementation) {
-        ServiceDriver node = new ServiceDriver(Users.class, implementation);
+    private ServiceDriver filled(Users implementation) {
+        ServiceDriver node = stores.driver(Users.class, implementation);
         node.apply("fill", ROWS);
         return node;
     }
 
-    private static ServiceDriver restart(ServiceDriver node, Users program) throws IOException {
-        ServiceDriver next = new ServiceDriver(Users.class, program).restore(node.machine.snapshot());
+    private ServiceDriver restart(ServiceDriver node, Users program) throws IOException {
+        ServiceDriver next = stores.restart(node, Users.class, program);
         next.useVersion(node.version());
         return next;
     }
@@ -195,9 +196,8 @@ class MigrationTest {
         ServiceDriver old = filled(new WithMap());
         assertFails(IOException.class, "Table.from", () -> restart(old, new ForgetsFrom()));
         assertFails(IOException.class, "@Since", () -> restart(old, new WithTable()));
-        assertTrue(new ServiceDriver(Users.class, new WithTable())
-                .conflictsWith(old)
-                .contains("mark it @Since(2)"));
+        assertTrue(
+                stores.driver(Users.class, new WithTable()).conflictsWith(old).contains("mark it @Since(2)"));
     }
 
     static final class DrainsTwice extends Base {
@@ -364,14 +364,12 @@ class MigrationTest {
     @Test
     void tableIsRemovedOnlyAfterItsRetirement() throws IOException {
         ServiceDriver node = restart(filled(new WithTable()), new Renamed());
-        Supplier<ServiceDriver> last = () -> new ServiceDriver(LaterUsers.class, new WithoutRetired());
-        assertFails(IOException.class, "@Retired", () -> last.get().restore(node.machine.snapshot()));
+        assertFails(IOException.class, "@Retired", () -> stores.restart(node, LaterUsers.class, new WithoutRetired()));
         node.useVersion(2);
         finish(node);
-        assertEquals("", last.get().conflictsWith(node));
-        assertEquals(
-                "3 from 1, 2500 writes",
-                last.get().restore(node.machine.snapshot()).apply("report"));
+        ServiceDriver last = stores.restart(node, LaterUsers.class, new WithoutRetired());
+        assertEquals("", last.conflictsWith(node));
+        assertEquals("3 from 1, 2500 writes", last.apply("report"));
     }
 
     record WiderUser(long age, String city, String mail) {}
@@ -393,14 +391,12 @@ class MigrationTest {
 
     @Test
     void rowsWithAnotherLayoutAreConverted() throws IOException {
-        ServiceDriver node = new ServiceDriver(Reader.class, new WithWiderRows())
-                .restore(filled(new WithTable()).machine.snapshot());
+        ServiceDriver node = stores.restart(filled(new WithTable()), Reader.class, new WithWiderRows());
         assertEquals("WiderUser[age=1, city=null, mail=u7] 2500", node.apply("report"));
         assertFails(IOException.class, "does not fit", () -> {
             WithWiderRows state = new WithWiderRows();
             state.users.put(1L, new WiderUser(1, "Rome", "a"));
-            new ServiceDriver(Users.class, new WithTable())
-                    .restore(new ServiceDriver(Reader.class, state).machine.snapshot());
+            stores.restart(stores.driver(Reader.class, state), Users.class, new WithTable());
         });
     }
 
@@ -420,11 +416,11 @@ class MigrationTest {
 
     @Test
     void serviceWithoutTablesMigratesOnce() throws IOException {
-        ServiceDriver node = new ServiceDriver(Reader.class, new Plain());
+        ServiceDriver node = stores.driver(Reader.class, new Plain());
         assertEquals(0, finish(node));
         node.useVersion(2);
         for (int restarts = 0; restarts < 2; restarts++) {
-            node = new ServiceDriver(Reader.class, new Plain()).restore(node.machine.snapshot());
+            node = stores.restart(node, Reader.class, new Plain());
             node.useVersion(2);
             finish(node);
             assertEquals("runs: 1", node.apply("report"));
@@ -469,7 +465,7 @@ class MigrationTest {
 
     @Test
     void migrationReadsTheDataOfASnapshottable() throws IOException {
-        ServiceDriver node = restart(new ServiceDriver(Users.class, new OwnSnapshots()), new FromOwnSnapshots());
+        ServiceDriver node = restart(stores.driver(Users.class, new OwnSnapshots()), new FromOwnSnapshots());
         node.useVersion(2);
         node = restart(node, new FromOwnSnapshots());
         finish(node);
@@ -487,6 +483,9 @@ class MigrationTest {
                 TestCluster.of(3, () -> Machines.of(Users.class, new WithMap())).start()) {
             Users users = cluster.as(Users.class);
             users.fill(20_000);
+            for (int number = 0; number < 3; number++) {
+                cluster.options(number, stores::choose);
+            }
             cluster.upgrade(() -> Machines.of(Users.class, new FromMap()));
             int writes = 20_000;
             while (!users.report().contains("from 1,")) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.btree.TreeOwner;
 import dev.huck.common.StandaloneWriteContext;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
@@ -25,17 +26,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.function.Executable;
 
 /** Applies logged commands to a typed service, with the time, the version and the peer protocol that a test chooses. */
 final class ServiceDriver extends StandaloneWriteContext {
     final ServiceMachine machine;
+    final StoreKind.@Nullable Disk disk;
     final List<String> events = new ArrayList<>();
     long nanos;
     private int version;
 
     <T> ServiceDriver(Class<T> service, T implementation) {
+        this(service, implementation, null);
+    }
+
+    <T> ServiceDriver(Class<T> service, T implementation, StoreKind.@Nullable Disk disk) {
+        this.disk = disk;
         machine = (ServiceMachine) Machines.of(service, implementation);
+        if (disk != null && machine instanceof TreeOwner tables) {
+            tables.useTrees(disk.trees);
+        }
         machine.setPeerProtocol(ServiceCommands.KEYS_PROTOCOL);
         useVersion(machine.versions().oldest());
     }

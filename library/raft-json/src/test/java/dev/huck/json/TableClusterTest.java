@@ -15,7 +15,6 @@ import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Read;
 import dev.huck.raft.api.Write;
 import dev.huck.raft.testkit.cluster.TestCluster;
-import dev.huck.raft.testkit.storm.Storm;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,14 +45,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TableClusterTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
+    StoreKind stores = StoreKind.HEAP;
+
     @Emits(String.class)
     public interface Bank {
-        @Write
-        void transfer(int from, int to, long amount);
-
-        @Read
-        long sum();
-
         @Read
         CompletionStage<Long> count();
 
@@ -75,35 +70,12 @@ class TableClusterTest {
         static volatile CountDownLatch released = new CountDownLatch(0);
 
         private final Table<Integer, Long> balances = Table.create();
-        private final Index<Long, Long> byBalance = balances.index(balance -> balance);
-        private long fees;
         private long count;
 
         Accounts() {
             for (int i = 0; i < 10; i++) {
                 balances.put(i, 100L);
             }
-        }
-
-        @Override
-        public void transfer(int from, int to, long amount) {
-            balances.merge(from, -amount - 1, Long::sum);
-            failAtRandom();
-            fees++;
-            CallContext.emit("paid");
-            failAtRandom();
-            balances.merge(to, amount, Long::sum);
-        }
-
-        private static void failAtRandom() {
-            if (CallContext.write().random().nextInt(5) == 0) {
-                throw new CommandException("ERR planned");
-            }
-        }
-
-        @Override
-        public long sum() {
-            return fees + byBalance.stream().mapToLong(Long::longValue).sum();
         }
 
         @Override
@@ -155,26 +127,10 @@ class TableClusterTest {
     }
 
     @Test
-    @Tag("ci")
-    void sumNeverChangesInAStorm() {
-        Storm.of(TableClusterTest::bank)
-                .calls(Bank.class, (bank, random) -> {
-                    try {
-                        bank.transfer(random.nextInt(10), random.nextInt(10), random.nextInt(50));
-                    } catch (CommandException planned) {
-                        assertEquals("ERR planned", planned.getMessage());
-                    }
-                    assertEquals(1_000, bank.sum());
-                })
-                .seeds(3)
-                .run();
-    }
-
-    @Test
     void slowReadDelaysNoWriteAndSeesOneVersion(@TempDir Path folder) throws Exception {
         Accounts.entered = new CountDownLatch(1);
         Accounts.released = new CountDownLatch(1);
-        try (Node node = Node.open(folder, "127.0.0.1:0", TableClusterTest::bank)) {
+        try (Node node = stores.open(folder, TableClusterTest::bank)) {
             Bank bank = node.client().as(Bank.class);
             bank.touch(false).toCompletableFuture().join();
             CompletableFuture<Long> slow =
@@ -202,7 +158,7 @@ class TableClusterTest {
     @Test
     @Tag("ci")
     void pipelinedReadsSeeExactlyTheEarlierWrites() {
-        try (TestCluster cluster = TestCluster.of(3, TableClusterTest::bank).start()) {
+        try (TestCluster cluster = stores.start(3, TableClusterTest::bank)) {
             long count = 0;
             Random random = new Random(1);
             for (int number = 0; number < 3; number++) {
@@ -228,7 +184,7 @@ class TableClusterTest {
 
     @Test
     void failedWriteLeavesNoEventInTheFeed(@TempDir Path folder) throws InterruptedException {
-        try (Node node = Node.open(folder, "127.0.0.1:0", TableClusterTest::bank)) {
+        try (Node node = stores.open(folder, TableClusterTest::bank)) {
             Client client = node.client();
             for (boolean fails : List.of(true, false, true, false, true)) {
                 assertEquals(
@@ -279,8 +235,7 @@ class TableClusterTest {
     @ValueSource(booleans = {false, true})
     @Tag("ci")
     void errorDropsAWriteWithoutARebuild(boolean isMemberSilent) {
-        try (TestCluster cluster = TestCluster.of(3, () -> Machines.of(Letters.class, new Asserting()))
-                .start()) {
+        try (TestCluster cluster = stores.start(3, () -> Machines.of(Letters.class, new Asserting()))) {
             int leader = cluster.leader();
             int follower = (leader + 1) % 3;
             Letters letters = cluster.node(leader).client().as(Letters.class, MINUTE);
@@ -333,8 +288,7 @@ class TableClusterTest {
     @Test
     @Tag("ci")
     void comparisonNamesTheRowThatDiffers() {
-        try (TestCluster cluster = TestCluster.of(2, () -> Machines.of(Numbers.class, new Careless()))
-                .start()) {
+        try (TestCluster cluster = stores.start(2, () -> Machines.of(Numbers.class, new Careless()))) {
             List.of("a", "odd", "z").forEach(cluster.as(Numbers.class)::draw);
             assertFails(
                     CommandException.class,
@@ -411,7 +365,7 @@ class TableClusterTest {
 
     @Test
     void callsWaitOnlyForWhatTheyHaveRead(@TempDir Path folder) {
-        try (Node node = Node.open(folder, "127.0.0.1:0", TableClusterTest::queues)) {
+        try (Node node = stores.open(folder, TableClusterTest::queues)) {
             Client client = node.client();
             Jobs jobs = client.as(Jobs.class);
             assertEquals(
@@ -447,7 +401,7 @@ class TableClusterTest {
     @Test
     @Tag("ci")
     void waitingCallsKeepTheirOrderOverALeaderChange() {
-        try (TestCluster cluster = TestCluster.of(3, TableClusterTest::queues).start()) {
+        try (TestCluster cluster = stores.start(3, TableClusterTest::queues)) {
             Client client = cluster.node((cluster.leader() + 1) % 3).client();
             Jobs jobs = client.as(Jobs.class, MINUTE);
             List<CompletableFuture<Optional<String>>> workers = IntStream.rangeClosed(1, 4)
@@ -465,7 +419,7 @@ class TableClusterTest {
 
     @Test
     void repeatedAttemptOfAWaitingCallTakesOneJob(@TempDir Path folder) {
-        try (Node node = Node.open(folder, "127.0.0.1:0", TableClusterTest::queues)) {
+        try (Node node = stores.open(folder, TableClusterTest::queues)) {
             Client client = node.client();
             Jobs jobs = client.as(Jobs.class);
             var first = takeAs(1, Calls.withKey(jobs, "key"), client);

@@ -14,6 +14,7 @@ import dev.huck.raft.api.StateChecksum;
 import dev.huck.raft.api.Write;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,11 +25,14 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What a class with a table may have, and how its writes are undone. */
 class TableFieldsTest {
+    StoreKind stores = StoreKind.HEAP;
+
     record Item(List<String> tags, byte[] data) {}
 
     record Total(long cents, Instant since) {}
@@ -112,43 +116,48 @@ class TableFieldsTest {
     }
 
     @Test
-    void exceptionUndoesRowsFieldsTimersAndEvents() {
-        TestService<Shop> test = TestService.of(Shop.class, new Store());
-        Shop shop = test.proxy();
-        assertEquals(1, shop.add("a", false));
-        assertThrows(IllegalStateException.class, () -> shop.add("b", true));
-        assertEquals("[a, first] 5 1 [1]", shop.report());
-        assertEquals(2, shop.add("c", false));
-        assertEquals(List.of("a", "c"), test.events(String.class));
+    void exceptionUndoesRowsFieldsTimersAndEvents(@TempDir Path folder) throws IOException {
+        stores.test(Shop.class, new Store(), folder, test -> {
+            Shop shop = test.proxy();
+            assertEquals(1, shop.add("a", false));
+            assertThrows(IllegalStateException.class, () -> shop.add("b", true));
+            assertEquals("[a, first] 5 1 [1]", shop.report());
+            assertEquals(2, shop.add("c", false));
+            assertEquals(List.of("a", "c"), test.events(String.class));
+        });
     }
 
     @Test
-    void storedRowCannotBeChangedFromOutside() {
+    void storedRowCannotBeChangedFromOutside(@TempDir Path folder) throws IOException {
         Store store = new Store();
-        TestService.of(Shop.class, store).proxy().add("a", false);
-        Item item = store.stock.items.get("a");
-        assertEquals(List.of("new"), item.tags());
-        assertArrayEquals(new byte[] {1}, item.data());
-        assertThrows(UnsupportedOperationException.class, () -> item.tags().clear());
-        assertFails(IllegalStateException.class, "only a @Write", () -> store.stock.items.remove("a"));
+        stores.test(Shop.class, store, folder, test -> {
+            test.proxy().add("a", false);
+            Item item = store.stock.items.get("a");
+            assertEquals(List.of("new"), item.tags());
+            assertArrayEquals(new byte[] {1}, item.data());
+            assertThrows(UnsupportedOperationException.class, () -> item.tags().clear());
+            assertFails(IllegalStateException.class, "only a @Write", () -> store.stock.items.remove("a"));
+        });
     }
 
     @Test
-    void readChangesNothing() {
+    void readChangesNothing(@TempDir Path folder) throws IOException {
         Store store = new Store();
-        Shop shop = TestService.of(Shop.class, store).proxy();
-        assertFails(IllegalStateException.class, "a @Read can't change the table stock.items", shop::cheat);
-        assertEquals(0, store.lastId);
-        assertEquals("[first] 0 0 []", shop.report());
+        stores.test(Shop.class, store, folder, test -> {
+            Shop shop = test.proxy();
+            assertFails(IllegalStateException.class, "a @Read can't change the table stock.items", shop::cheat);
+            assertEquals(0, store.lastId);
+            assertEquals("[first] 0 0 []", shop.report());
+        });
     }
 
     @Test
     void differenceNamesTheTableAndAKey() {
         for (int different : new int[] {1, 300}) {
-            ServiceDriver one = new ServiceDriver(Shop.class, storeWith(0));
+            ServiceDriver one = stores.driver(Shop.class, storeWith(0));
             StateChecksum own = StateChecksum.fromValues(one.checksum());
-            StateChecksum other =
-                    StateChecksum.fromValues(new ServiceDriver(Shop.class, storeWith(different)).checksum());
+            StateChecksum other = StateChecksum.fromValues(
+                    stores.driver(Shop.class, storeWith(different)).checksum());
             assertTrue(own.firstDifference(other).orElseThrow().startsWith("table stock.items #"));
             String place = one.machine.locateDifference(own, other).orElseThrow();
             assertTrue(Integer.parseInt(place.replaceAll("key (\\d+) of stock.items", "$1")) < different, place);
@@ -167,7 +176,7 @@ class TableFieldsTest {
     @Test
     void idempotencyKeyRecordsTheException() {
         Store store = new Store();
-        ServiceDriver node = new ServiceDriver(Shop.class, store);
+        ServiceDriver node = stores.driver(Shop.class, store);
         assertThrows(IllegalStateException.class, () -> node.apply("huck.once", "key", "add", "a", true));
         assertFails(CommandException.class, "internal error", () -> node.apply("huck.once", "key", "add", "a", true));
         assertEquals(0, store.lastId);
@@ -175,12 +184,12 @@ class TableFieldsTest {
 
     @Test
     void repeatingTimerSurvivesAnExceptionAndARestore() throws IOException {
-        ServiceDriver first = new ServiceDriver(Shop.class, new Store());
+        ServiceDriver first = stores.driver(Shop.class, new Store());
         first.machine.setPeerProtocol(ServiceTimers.DATES_PROTOCOL);
         first.apply("repeat", true);
         first.apply("repeat", false);
         Store store = new Store();
-        ServiceDriver node = new ServiceDriver(Shop.class, store).restore(first.machine.snapshot());
+        ServiceDriver node = stores.restart(first, Shop.class, store);
         for (int seconds : new int[] {10, 20, 55}) {
             node.nanos = Duration.ofSeconds(seconds).toNanos();
             node.machine.tick(node);
@@ -194,10 +203,10 @@ class TableFieldsTest {
     @Test
     void fullClusterUndoesOnlyTheWritesThatAddData() throws IOException {
         Store store = new Store();
-        ServiceDriver first = new ServiceDriver(Shop.class, new Store());
+        ServiceDriver first = stores.driver(Shop.class, new Store());
         first.apply("add", "a", false);
         first.apply("huck.full", 1);
-        ServiceDriver node = new ServiceDriver(Shop.class, store).restore(first.machine.snapshot());
+        ServiceDriver node = stores.restart(first, Shop.class, store);
         assertFails(CommandException.class, "OOM", () -> node.apply("huck.once", "key", "add", "b", false));
         node.apply("ring", false);
         assertEquals("[a, first] 5 1 [1]", node.apply("report"));
@@ -222,13 +231,13 @@ class TableFieldsTest {
                 }
             }
         }
-        ServiceDriver node = new ServiceDriver(Many.class, new Timers());
+        ServiceDriver node = stores.driver(Many.class, new Timers());
         assertFails(CommandException.class, "TOOBIG", () -> node.apply("add", 90, new byte[1 << 20]));
         for (int i = 0; i < 9; i++) {
             node.apply("add", 10, new byte[1 << 20]);
         }
         node.apply("add", 1, new byte[1]);
-        ServiceDriver restored = new ServiceDriver(Many.class, new Timers()).restore(node.machine.snapshot());
+        ServiceDriver restored = stores.restart(node, Many.class, new Timers());
         assertEquals(91, restored.metric("huck_service_timers"));
         assertEquals(node.checksum(), restored.checksum());
     }

@@ -25,6 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs random operations, failures and captures on a table with indexes, beside a {@link TreeMap}. */
 class TablePropertyTest {
+    StoreKind stores = StoreKind.HEAP;
+
     record Row(int group, Integer code, List<String> tags, String text) {}
 
     record Place(int group, String text) {}
@@ -162,7 +164,7 @@ class TablePropertyTest {
     @ValueSource(longs = {1, 2, 3})
     void tableEqualsItsModel(long seed) throws IOException {
         Script script = new Script(seed);
-        ServiceDriver node = new ServiceDriver(Service.class, new Rows(script));
+        ServiceDriver node = stores.driver(Service.class, new Rows(script));
         Deque<Capture> captures = new ArrayDeque<>();
         for (int step = 0; step < 250; step++) {
             TreeMap<Integer, Row> before = new TreeMap<>(script.model);
@@ -179,6 +181,9 @@ class TablePropertyTest {
                 captures.add(new Capture(
                         node.machine.snapshot(), node.checksum(), new TreeMap<>(script.model), script.writes));
             }
+            if (step % 40 == 39) {
+                node = stores.restart(node, Service.class, new Rows(script));
+            }
             if (captures.size() > 2) {
                 assertRestores(captures.remove());
             }
@@ -186,11 +191,11 @@ class TablePropertyTest {
         assertTrue(script.model.size() > 200, "the tree has several levels");
     }
 
-    private static void assertRestores(Capture capture) throws IOException {
+    private void assertRestores(Capture capture) throws IOException {
         Script script = new Script(0);
         script.model = capture.model;
         script.writes = capture.writes;
-        ServiceDriver restored = new ServiceDriver(Service.class, new Rows(script)).restore(capture.snapshot);
+        ServiceDriver restored = stores.driver(Service.class, new Rows(script)).restore(capture.snapshot);
         capture.snapshot.discard();
         restored.apply("check");
         assertEquals(capture.checksum, restored.checksum());
