@@ -23,6 +23,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true)
 public final class TablesCommand implements Callable<Integer> {
     private static final int BATCH = 1_000;
+    private static final int STARTS = 3;
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private enum Part {
@@ -114,8 +115,11 @@ public final class TablesCommand implements Callable<Integer> {
             System.out.println("election meanwhile: " + (term.equals(info(admin, "raft_term")) ? "no" : "yes"));
         }
         System.out.println("greatest resident memory of a node: " + cluster.peakResidentMebibytes() + " MiB");
-        cluster.kill(2);
-        System.out.printf(Locale.ROOT, "restart of a killed node: %.1f s%n", cluster.start(2));
+        for (int i = 0; i < STARTS; i++) {
+            cluster.kill(2);
+            System.out.printf(Locale.ROOT, "restart of a killed node: %.1f s%n", cluster.start(2));
+        }
+        System.out.printf(Locale.ROOT, "a new node joins: %.1f s%n", cluster.start(3));
     }
 
     private static String info(HuckClient client, String field) {
