@@ -183,13 +183,13 @@ class RestoreComparisonTest {
     }
 
     static final class FirstVersion implements Shop {
-        record Order(String item) {}
+        record FirstOrder(String item) {}
 
-        final List<Order> orders = new ArrayList<>();
+        final List<FirstOrder> orders = new ArrayList<>();
 
         @Override
         public void order(String item, int pieces) {
-            orders.add(new Order(item));
+            orders.add(new FirstOrder(item));
         }
 
         @Override
