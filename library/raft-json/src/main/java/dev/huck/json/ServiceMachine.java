@@ -263,6 +263,12 @@ abstract class ServiceMachine
                 || (spec != null && spec.flags().contains("denyoom"));
     }
 
+    /** Without tables, nobody knows what a method adds, unless it is marked. */
+    @Override
+    public final boolean needsDiskSpace(Command write) {
+        return commands().spec(CallEnvelope.of(write).call()) != null && !freesMemory(write);
+    }
+
     @Override
     public final VersionRange versions() {
         return versions;

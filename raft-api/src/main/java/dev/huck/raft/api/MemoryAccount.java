@@ -45,6 +45,16 @@ public interface MemoryAccount {
     }
 
     /**
+     * Whether a nearly full disk refuses a write, beyond those that {@linkplain #needsMemory need memory}. May be called on any thread.
+     *
+     * @param write a write, which may be invalid
+     * @return false by default
+     */
+    default boolean needsDiskSpace(Command write) {
+        return false;
+    }
+
+    /**
      * Names the largest field of a state that has outgrown its kind of snapshots, for the health. May be called on any thread.
      *
      * @return empty by default

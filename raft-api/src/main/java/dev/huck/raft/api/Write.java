@@ -38,7 +38,7 @@ public @interface Write {
     boolean waits() default false;
 
     /**
-     * Lets the method run even while the heap is full, because it deletes data. A service with tables needs no such mark.
+     * Lets the method run even while the heap or the disk is full, because it deletes data. A service with tables needs no such mark.
      *
      * @return false by default
      */

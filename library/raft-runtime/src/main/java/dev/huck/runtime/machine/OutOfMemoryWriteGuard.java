@@ -69,6 +69,10 @@ public final class OutOfMemoryWriteGuard {
     private static final String DISK_FULL_IN_SESSION =
             "BUSY the disk is nearly full; nothing was done: delete something, then try again";
 
+    private static final String DISK_FULL_FOR_UNMARKED =
+            "the disk is nearly full, and this command is not known to free memory; nothing was done: delete something, give"
+                    + " the nodes more disk space, or send CONFIG SET admit-when-full and the command's name to each node";
+
     private final @Nullable HeapMonitor heap;
     private final DiskBudget disk;
     private final ReplicatedState state;
@@ -167,7 +171,23 @@ public final class OutOfMemoryWriteGuard {
         } else if (account != null) {
             account.onRefusal();
         }
+        if (needsDiskSpace(unwrap(write))) {
+            return (SessionTag.isTagged(write) ? "BUSY " : "OOM ") + DISK_FULL_FOR_UNMARKED;
+        }
         return ifGrowing(write, DISK_FULL, DISK_FULL_IN_SESSION);
+    }
+
+    private boolean needsDiskSpace(Command command) {
+        return !isAdmitted(command, specsOf(command))
+                && state.machine()
+                        .capability(MemoryAccount.class)
+                        .filter(each -> each.needsDiskSpace(command))
+                        .isPresent();
+    }
+
+    private boolean isAdmitted(Command command, List<CommandSpec> specs) {
+        Set<String> admitted = heap == null ? Set.of() : heap.admittedCommands();
+        return admitted.contains(command.name()) || specs.stream().anyMatch(spec -> admitted.contains(spec.name()));
     }
 
     private @Nullable String rejectionInFullHeap(HeapMonitor full, Command write) {
@@ -176,8 +196,7 @@ public final class OutOfMemoryWriteGuard {
             return full.wasExhausted() && addsUser(command) ? OUT_OF_MEMORY : null;
         }
         List<CommandSpec> specs = specsOf(command);
-        Set<String> admitted = full.admittedCommands();
-        if (admitted.contains(command.name()) || specs.stream().anyMatch(spec -> admitted.contains(spec.name()))) {
+        if (isAdmitted(command, specs)) {
             return null;
         } else if (needsMemory(command, specs)) {
             return SessionTag.isTagged(write) ? OUT_OF_MEMORY_IN_SESSION : OUT_OF_MEMORY;
