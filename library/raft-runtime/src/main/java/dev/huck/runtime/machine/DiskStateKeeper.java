@@ -8,6 +8,7 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.spi.CorruptTableStoreException;
+import dev.huck.runtime.disk.IoErrors;
 import dev.huck.runtime.logging.EngineLogger;
 import dev.huck.runtime.program.AddedState;
 import dev.huck.runtime.snapshot.file.CorruptSnapshotException;
@@ -349,9 +350,16 @@ public final class DiskStateKeeper {
 
     /** Thread-safe, and takes no lock, because a snapshot may fail while another thread waits for its end. */
     private HuckException fail(String participle, Exception cause) {
-        String advice = cause instanceof CorruptTableStoreException
-                ? ". Start the node again: it then gets the data from the other nodes"
-                : "";
+        HuckException earlier = failure;
+        if (earlier != null) {
+            return earlier;
+        }
+        String advice = "";
+        if (cause instanceof CorruptTableStoreException) {
+            advice = ". Start the node again: it then gets the data from the other nodes";
+        } else if (IoErrors.isDiskFull(cause)) {
+            advice = ". " + IoErrors.adviceForReplica(cause);
+        }
         HuckException failed = new HuckException.StorageFailed(
                 "ERR the state in " + folder + " can't be " + participle + ": " + cause + advice, cause);
         failure = failed;
@@ -394,7 +402,10 @@ public final class DiskStateKeeper {
         try (store) {
             cancelCheckpoint();
         } catch (IOException | RuntimeException e) {
-            LOG.warn("can't close the state in {}", folder, e);
+            // A store that has failed repeats what the node has already reported.
+            if (failure == null) {
+                LOG.warn("can't close the state in {}", folder, e);
+            }
         }
     }
 }

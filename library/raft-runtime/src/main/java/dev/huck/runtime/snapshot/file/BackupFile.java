@@ -52,9 +52,8 @@ public final class BackupFile {
         SnapshotInputStream in = new SnapshotInputStream(file, name, length);
         in.verifyRest();
         if (in.header().isMarker()) {
-            throw new CorruptSnapshotException(
-                    name,
-                    "it only marks a commit of a state on disk, and has no data; RAFT SNAPSHOT NOW writes a backup");
+            throw new IOException(name + " has no data, because this node keeps its state on disk: use a backup, which"
+                    + " RAFT SNAPSHOT NOW writes while the node runs");
         }
         return new BackupFile(file, SnapshotStore.info(in.header(), length, name));
     }
