@@ -97,6 +97,7 @@ class PrometheusIT {
                 .matcher(Files.readString(DEPLOY.resolve("grafana/dashboard.json")))
                 .results()
                 .map(match -> JsonParser.parseString(match.group(1)).getAsString())
+                .filter(query -> !query.contains("huck_table_store_")) // The clone has no tables.
                 .map(query -> query.replace("$job", "huck").replace("$__rate_interval", "1m"))
                 .toList();
         assertTrue(queries.size() > 10);

@@ -72,7 +72,7 @@ public final class HealthCommands {
 
     private static NodeProblem withoutGroups(NodeProblem problem) {
         return switch (problem.kind()) {
-            case DIVERGED, SLOW_DISK, SNAPSHOTS, BACKUPS, OTHER ->
+            case DIVERGED, SLOW_DISK, STORE_STALLED, SNAPSHOTS, BACKUPS, OTHER ->
                 new NodeProblem(
                         problem.kind(),
                         problem.node(),

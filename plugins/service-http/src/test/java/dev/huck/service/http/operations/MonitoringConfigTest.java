@@ -47,6 +47,7 @@ class MonitoringConfigTest {
         used.removeAll(known);
         used.remove("huck_standby_lag_seconds"); // The clone adds it, which FollowedClusterIT checks.
         used.remove("huck_standby_loading"); // The same, with StandbyCopyTest.
+        used.removeIf(name -> name.startsWith("huck_table_store_")); // TableStoreMetricsIT checks these.
         assertEquals(Set.of(), used);
     }
 
