@@ -8,7 +8,7 @@ import java.util.Objects;
 public final class TableStoreError extends IOError {
     private static final long serialVersionUID = 1;
 
-    TableStoreError(IOException cause) {
+    public TableStoreError(IOException cause) {
         super(cause);
     }
 

@@ -2,11 +2,13 @@ package dev.huck.runtime.reply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.huck.btree.stored.TableStoreError;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
 import java.io.DataInput;
+import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 class EscapedErrorHashTest {
@@ -37,5 +39,19 @@ class EscapedErrorHashTest {
         assertEquals(released, guard.alternateHash());
         assertEquals(
                 "APPERR BUSY the room is taken", ReplyCodec.errorOf(sent.take().get(0)));
+    }
+
+    @Test
+    void failureOfTheTableStoreIsNotEscapedSoThatClientsAskAnotherNode() {
+        ReplyCodec sent = new ReplyCodec();
+        ExactlyOneReplyGuard guard = new ExactlyOneReplyGuard(() -> {});
+        guard.beginRead(sent);
+        guard.writtenBy(new IdleMachine());
+        guard.array(2);
+        guard.failRead("a test", new TableStoreError(new IOException("Input/output error")));
+
+        assertEquals(
+                ApplicationErrors.UNREADABLE_TABLES,
+                ReplyCodec.errorOf(sent.take().get(0)));
     }
 }
