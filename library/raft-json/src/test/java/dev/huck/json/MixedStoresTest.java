@@ -226,6 +226,7 @@ class MixedStoresTest {
     }
 
     @Test
+    @Tag("long")
     void migrationOfLongRowsTakesStepsThatFitAWrite() {
         try (TestCluster cluster = cluster(First::new, DISK, HEAP).start()) {
             for (int i = 0; i < 4; i++) {
