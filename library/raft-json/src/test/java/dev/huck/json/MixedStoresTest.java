@@ -116,12 +116,12 @@ class MixedStoresTest {
     }
 
     static final class Second extends Base {
-        record Order(@Since(2) int length, String text, long id) {}
+        record Measured(@Since(2) int length, String text, long id) {}
 
-        final Table<Long, Order> orders = Table.create();
+        final Table<Long, Measured> orders = Table.create();
 
         @Since(2)
-        final Index<Long, Order> byRest = orders.index(order -> order.id % 10);
+        final Index<Long, Measured> byRest = orders.index(order -> order.id % 10);
 
         @Retired(2)
         final Table<Long, String> drafts = Table.create();
@@ -129,21 +129,21 @@ class MixedStoresTest {
         @Override
         void store(long id, String text) {
             boolean isUpgraded = CallContext.write().version() >= 2;
-            orders.put(id, new Order(isUpgraded ? text.length() : 0, text, id));
+            orders.put(id, new Measured(isUpgraded ? text.length() : 0, text, id));
             if (!isUpgraded) {
                 drafts.put(id, DRAFT);
             }
         }
 
         @Migration(value = 2, over = "orders")
-        void measure(Long id, Order order) {
+        void measure(Long id, Measured order) {
             store(id, order.text);
         }
 
         @Override
         public String report() {
             return byRest.get(0L).size() + " round, "
-                    + orders.values().stream().mapToLong(Order::length).sum() + " letters";
+                    + orders.values().stream().mapToLong(Measured::length).sum() + " letters";
         }
     }
 

@@ -145,8 +145,12 @@ class StoredTreesTest {
             }
             // An iterator may have looked ahead before the tree changes.
             between.accept(0, FIRST);
-            if (random.nextBoolean() && (!these.hasNext() | !those.hasNext())) {
-                continue;
+            if (random.nextBoolean()) {
+                boolean hasNext = these.hasNext();
+                assertEquals(hasNext, those.hasNext());
+                if (!hasNext) {
+                    continue;
+                }
             }
             ReadableTree.Entry entry = these.next();
             assertEquals(text(entry), text(those.next()));
@@ -253,7 +257,7 @@ class StoredTreesTest {
         }
         assertEquals(List.of(count - 1, 0, count - 2, 1), taken.subList(0, 4));
         assertFalse(tree.iterator(FIRST, null, false).hasNext());
-        assertTrue(scannedEntries < 5 * count, scannedEntries + " entries were read");
+        assertTrue(scannedEntries < 5L * count, scannedEntries + " entries were read");
     }
 
     @Test
