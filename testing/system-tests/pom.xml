@@ -73,6 +73,16 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>huck-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>tables-rocksdb</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -110,6 +120,26 @@
 
   <build>
     <plugins>
+      <!-- The tests run the job queue of the guide, from its source. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/src/test/java</root>
+                <root>${project.basedir}/../../examples/guide/src/test/java</root>
+              </compileSourceRoots>
+              <testIncludes>
+                <include>dev/huck/system/**/*.java</include>
+                <include>dev/huck/guide/Jobs.java</include>
+              </testIncludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>

@@ -130,7 +130,7 @@ final class HuckCrash implements Callable<Integer> {
     }
 
     /** Returns why this machine cannot run the given campaigns; null if it can. */
-    private static String unavailableReason(List<CrashKind> kinds) {
+    static String unavailableReason(List<CrashKind> kinds) {
         if (!kinds.get(0).hasNodes()) {
             return null;
         }

@@ -1,5 +1,6 @@
 package dev.huck.system.storage;
 
+import static dev.huck.system.storage.SmallDisks.DISK_BYTES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,13 +10,10 @@ import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.Engine;
 import dev.huck.harness.Layout;
 import dev.huck.harness.NodeProcess;
-import dev.huck.harness.RequiredPrograms;
 import dev.huck.harness.RespTestClient;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -33,7 +31,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("ci")
 class DiskFullIT {
     private static final String VALUE = "v".repeat(256 * 1024);
-    private static final int DISK_BYTES = 128 << 20;
     private static final String REFUSAL = "OOM command not allowed when the disk is nearly full";
 
     /** The data that must fit, of which the disk has to hold two snapshots. */
@@ -42,13 +39,11 @@ class DiskFullIT {
     @TempDir
     Path folder;
 
-    private final List<Path> disks = new ArrayList<>();
+    private final SmallDisks disks = new SmallDisks();
 
     @AfterEach
     void unmountDisks() throws Exception {
-        for (Path disk : disks) {
-            assertEquals(0, run("umount", disk.toString()));
-        }
+        disks.unmount();
     }
 
     @Test
@@ -73,17 +68,17 @@ class DiskFullIT {
     @Test
     @Tag("long")
     void electionOnFullDisksKeepsTheTermAndVoteOfRatis() throws Exception {
-        mountDisks(3);
+        disks.mount(folder, 3);
         try (ClusterProcesses cluster =
                 Layout.ONE_GROUP.cluster(Engine.RATIS, folder).grow(3)) {
             NodeProcess leader = cluster.awaitLeader();
             try (RespTestClient client = Layout.ONE_GROUP.connect(leader)) {
                 assertEquals("OK", call(client, "SET", "k", "v"));
             }
-            fillDisks();
+            disks.fill();
             leader.kill();
             Await.until("a node that can't store its vote exits", () -> {
-                fillDisks();
+                disks.fill();
                 return cluster.alive().size() < 2;
             });
             for (NodeProcess node : cluster.others(leader)) {
@@ -103,7 +98,7 @@ class DiskFullIT {
     }
 
     private void check(Layout layout, Engine engine, int size, String... options) throws Exception {
-        mountDisks(size);
+        disks.mount(folder, size);
         try (ClusterProcesses cluster = layout.cluster(engine, folder, options).grow(size)) {
             layout.awaitGroups(cluster);
             NodeProcess first = cluster.nodes().get(0);
@@ -118,7 +113,7 @@ class DiskFullIT {
                     assertExitedWithClearMessage(node, engine);
                 }
             }
-            fillDisks();
+            disks.fill();
             for (NodeProcess node : cluster.nodes()) {
                 node.start();
             }
@@ -140,7 +135,7 @@ class DiskFullIT {
                 assertEquals(2L, call(client, "DBSIZE"));
                 assertEquals(VALUE + 0, call(client, "GET", "k0"));
             }
-            for (Path disk : disks) {
+            for (Path disk : disks.all()) {
                 Path reserve = (engine == Engine.RATIS ? disk.resolve("ratis") : disk).resolve("node.reserve");
                 Await.until("the reserve is complete again", () -> Files.size(reserve) == DISK_BYTES / 10);
             }
@@ -150,20 +145,6 @@ class DiskFullIT {
 
     private static boolean isReportedFull(NodeProcess node) throws Exception {
         return String.valueOf(node.ask("RAFT", "HEALTH")).contains("is so full that");
-    }
-
-    private void mountDisks(int count) throws Exception {
-        for (int i = 1; i <= count; i++) {
-            mountDisk(folder.resolve("node" + i).resolve("data"));
-        }
-    }
-
-    private void mountDisk(Path at) throws Exception {
-        Files.createDirectories(at);
-        if (run("mount", "-t", "tmpfs", "-o", "size=" + DISK_BYTES, "tmpfs", at.toString()) != 0) {
-            RequiredPrograms.skip("a small file system can't be mounted: that needs root");
-        }
-        disks.add(at);
     }
 
     /** Writes numbered keys, and returns how many were acknowledged. An early refusal must end with a snapshot. */
@@ -186,27 +167,14 @@ class DiskFullIT {
     /** Takes all free space, as another program would, and lengthens the log with deletions, which are never refused. */
     private void fillDisksUntilANodeExits(Layout layout, ClusterProcesses cluster) throws Exception {
         try (RespTestClient client = layout.connect(cluster.nodes().get(0))) {
-            for (int i = 0; cluster.alive().size() == disks.size(); i++) {
+            for (int i = 0; cluster.alive().size() == disks.all().size(); i++) {
                 assertTrue(i < DISK_BYTES / VALUE.length(), "the disk is never full");
-                fillDisks();
+                disks.fill();
                 client.call("DEL", VALUE + i);
             }
         } catch (IOException e) {
-            Await.until("a node exits", () -> cluster.alive().size() < disks.size());
-        }
-    }
-
-    private void fillDisks() throws IOException {
-        byte[] block = new byte[64 << 10];
-        for (Path disk : disks) {
-            try (OutputStream out = Files.newOutputStream(
-                    disk.resolve(".other"), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-                while (disk.toFile().getUsableSpace() > 0) {
-                    out.write(block);
-                }
-            } catch (IOException e) {
-                assertTrue(String.valueOf(e.getMessage()).contains("No space left"), e::toString);
-            }
+            Await.until(
+                    "a node exits", () -> cluster.alive().size() < disks.all().size());
         }
     }
 
@@ -227,9 +195,5 @@ class DiskFullIT {
     private static boolean isRefusal(Object reply) {
         return reply instanceof RespTestClient.ErrorReply error
                 && error.message().startsWith(REFUSAL);
-    }
-
-    private static int run(String... command) throws Exception {
-        return new ProcessBuilder(command).inheritIO().start().waitFor();
     }
 }
