@@ -41,10 +41,14 @@ final class SmallDisks {
     }
 
     static void fill(Path disk) throws IOException {
+        fill(disk, 0);
+    }
+
+    static void fill(Path disk, long leftBytes) throws IOException {
         byte[] block = new byte[64 << 10];
         try (OutputStream out =
                 Files.newOutputStream(disk.resolve(BALLAST), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-            while (disk.toFile().getUsableSpace() > 0) {
+            while (disk.toFile().getUsableSpace() > leftBytes) {
                 out.write(block);
             }
         } catch (IOException e) {

@@ -69,7 +69,7 @@ class TablesDiskFullIT {
             while (put(client, count)) {
                 count++;
             }
-            assertTrue(node.stderr().contains("the disk of this node is nearly full"), node.stderr());
+            Await.until("the node says why", () -> node.stderr().contains("the disk of this node is nearly full"));
             for (int id = 0; id < count; id++) {
                 assertHas(client, id);
             }
@@ -77,6 +77,8 @@ class TablesDiskFullIT {
                 assertEquals("OK", call(client, "CONFIG", "SET", "admit-when-full", "put"));
                 assertTrue(put(client, 0));
                 assertEquals("OK", call(client, "CONFIG", "SET", "admit-when-full", ""));
+            } else {
+                assertDeletesWhileTheDiskStaysFull(node, client, --count);
             }
             for (int id = 1; id < count; id++) {
                 int deleted = id;
@@ -91,6 +93,17 @@ class TablesDiskFullIT {
             assertHas(client, 0);
             assertTrue(node.isAlive(), node.stderr());
         }
+    }
+
+    /** Another program takes the space that the node frees by shortening its log, which would end the refusals too. */
+    private static void assertDeletesWhileTheDiskStaysFull(NodeProcess node, RespTestClient client, int id)
+            throws Exception {
+        Await.until("a document is deleted on the full disk", () -> {
+            SmallDisks.fill(node.data(), DISK_BYTES / 10);
+            return isAccepted(call(client, "DELETE", id));
+        });
+        assertFalse(put(client, id));
+        SmallDisks.free(node.data());
     }
 
     @Test
