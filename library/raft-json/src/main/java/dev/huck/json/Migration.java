@@ -18,7 +18,7 @@ import java.lang.annotation.Target;
  * </pre>
  *
  * <p>The migrations of a version run in the order of their names. A new cluster runs them too. If a migration throws an exception, the
- * nodes log that, and refuse calls. Then correct the method, and give it the next version: it continues with the step that has failed.
+ * nodes log that, and refuse calls. Then correct the method, and set {@link #correctedIn}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -32,7 +32,15 @@ public @interface Migration {
     int value();
 
     /**
-     * Names a field of the class whose entries the method gets one by one, in logged steps of 1,000. For a {@link Table}, or a
+     * Names the version that corrects this method after it has failed. When that version comes into use, the migration continues with
+     * the step that has failed. A group in which it has finished does not run it again.
+     *
+     * @return the service's next version; 0, the default, for none
+     */
+    int correctedIn() default 0;
+
+    /**
+     * Names a field of the class whose entries the method gets one by one, in logged steps of up to 1,000. For a {@link Table}, or a
      * {@linkplain dev.huck.raft.api.Retired retired} {@code Map}, the method takes a key and a value. For a retired {@code Collection}, it
      * takes an element. A retired map or set loses the entries that the method has got.
      *

@@ -70,6 +70,10 @@ final class MigrationMethod implements Migrations.Step {
         return method.getAnnotation(Migration.class).value();
     }
 
+    static int newestVersionOf(Method method) {
+        return Math.max(versionOf(method), method.getAnnotation(Migration.class).correctedIn());
+    }
+
     private static boolean isDrained(StateField field) {
         return !field.type().isTypeOrSubTypeOf(Table.class) && !field.type().isTypeOrSubTypeOf(List.class);
     }

@@ -96,6 +96,8 @@ final class Migrations {
     /** The error for all calls; null while they can run. */
     private volatile @Nullable String refusal;
 
+    private volatile @Nullable String problem;
+
     void declare(Task task) {
         if (tasks.put(task.name, task) != null) {
             throw new IllegalArgumentException("there is more than one " + task.name + ": rename one");
@@ -168,7 +170,25 @@ final class Migrations {
                 .findFirst()
                 .map(Migrations::refusalBy)
                 .orElse(null);
+        problem = pending.stream()
+                .filter(each -> each.retryAt != 0 || taskOf(each).kind != Kind.INDEX)
+                .min(Comparator.comparing(each -> each.retryAt == 0))
+                .map(this::describe)
+                .orElse(null);
         listener.run();
+    }
+
+    private String describe(Progress progress) {
+        return "the " + progress.name
+                + (progress.retryAt == 0
+                        ? " is running, and calls wait until it has finished"
+                        : " has failed, and the calls that need it are refused. The node's log has the cause and the way out");
+    }
+
+    /** Says which task keeps calls from running; null if none does. Thread-safe. */
+    @Nullable
+    String problem() {
+        return problem;
     }
 
     /** Returns the error for a call that needs the result of a task. Nodes compare it. */
@@ -248,7 +268,8 @@ final class Migrations {
     }
 
     private String advice() {
-        return "Correct the program, and give it version " + (version + 1) + ": it then continues with this step";
+        return "Correct the program, and give it version " + (version + 1)
+                + ", for a @Migration with correctedIn: it then continues with this step";
     }
 
     /** Counts a step that has thrown an {@link Error} as failed. */

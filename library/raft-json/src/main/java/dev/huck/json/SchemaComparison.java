@@ -134,7 +134,13 @@ final class SchemaComparison {
         Map<String, Integer> old = Objects.requireNonNullElse(before.migrations(), Map.of());
         Map<String, Integer> migrations = Objects.requireNonNullElse(now.migrations(), Map.of());
         migrations.forEach((name, version) -> {
-            if (!version.equals(old.get(name)) && version < nextVersion()) {
+            Integer earlier = old.get(name);
+            if (earlier != null && !earlier.equals(version)) {
+                conflicts.add("The migration " + name
+                        + " has another version than before, so it would run twice where it has finished."
+                        + " To correct it, write @Migration(value = " + earlier + ", correctedIn = " + nextVersion()
+                        + "). A new migration needs a new name.");
+            } else if (earlier == null && version < nextVersion()) {
                 conflicts.add(
                         "The migration " + name + " needs a new version: give it @Migration(" + nextVersion() + ").");
             }

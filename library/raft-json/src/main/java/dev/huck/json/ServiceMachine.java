@@ -66,7 +66,7 @@ abstract class ServiceMachine
                     .reduce(newest, Math::max);
         }
         newest = MigrationMethod.of(implementation.getClass()).stream()
-                .mapToInt(MigrationMethod::versionOf)
+                .mapToInt(MigrationMethod::newestVersionOf)
                 .reduce(newest, Math::max);
         TableState tables = executor.tables();
         newest = tables == null ? newest : Math.max(newest, tables.newestVersion());
@@ -246,6 +246,11 @@ abstract class ServiceMachine
                 : jsonCodec()
                         .flatMap(codec -> codec.addedFields().filledPendingField())
                         .map(field -> "filled the field " + field + ", which will be reset");
+    }
+
+    @Override
+    public final Optional<String> unfinishedMigration() {
+        return Optional.ofNullable(executor.migrations().problem());
     }
 
     /** The node does not see the flags of this table behind a wrapper that has its own. */

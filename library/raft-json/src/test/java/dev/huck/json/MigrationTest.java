@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -235,10 +236,15 @@ class MigrationTest {
     }
 
     static final class Corrected extends WithTable {
-        @Migration(value = 3, over = "users")
+        @Migration(value = 2, over = "users", correctedIn = 3)
         void grow(Long id, User user) {
             users.put(id, new User(user.mail, user.age + 1));
         }
+    }
+
+    static final class Renumbered extends WithTable {
+        @Migration(value = 3, over = "users")
+        void grow(Long id, User user) {}
     }
 
     @Test
@@ -249,12 +255,28 @@ class MigrationTest {
         assertEquals(1, failing.metric("huck_service_failed_migrations"));
         assertFails(CommandException.class, "the migration grow has failed", () -> failing.apply("report"));
 
+        assertTrue(failing.machine.unfinishedMigration().orElseThrow().startsWith("the migration grow has failed"));
+        assertTrue(restart(failing, new Renumbered()).conflictsWith(failing).contains("value = 2, correctedIn = 3"));
+
         Corrected state = new Corrected();
         ServiceDriver corrected = restart(failing, state);
         assertEquals("", corrected.conflictsWith(failing));
         assertEquals(0, finish(corrected), "other members may still have the fault");
         corrected.useVersion(3);
         assertEquals(2, finish(corrected));
+        assertEquals(Set.of(2), state.users.values().stream().map(User::age).collect(Collectors.toSet()));
+        assertEquals(Optional.empty(), corrected.machine.unfinishedMigration());
+    }
+
+    @Test
+    void correctionDoesNotRepeatAFinishedMigration() throws IOException {
+        Corrected state = new Corrected();
+        ServiceDriver otherGroup = restart(filled(new WithTable()), state);
+        otherGroup.useVersion(2);
+        assertTrue(otherGroup.machine.unfinishedMigration().orElseThrow().endsWith("calls wait until it has finished"));
+        finish(otherGroup);
+        otherGroup.useVersion(3);
+        assertEquals(0, finish(otherGroup));
         assertEquals(Set.of(2), state.users.values().stream().map(User::age).collect(Collectors.toSet()));
     }
 

@@ -189,6 +189,15 @@ public interface SchemaAware {
         return Optional.empty();
     }
 
+    /**
+     * Says that a migration of the data keeps commands from running, for the health. May be called on any thread.
+     *
+     * @return a clause such as "the migration addTotals has failed"; empty by default
+     */
+    default Optional<String> unfinishedMigration() {
+        return Optional.empty();
+    }
+
     /** The most commands of one tick whose outcomes are recorded. */
     int MAX_TIMERS_PER_TICK = 128;
 

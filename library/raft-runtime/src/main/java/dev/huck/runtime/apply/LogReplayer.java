@@ -166,7 +166,10 @@ public final class LogReplayer {
                     e.thrown() instanceof IncompatibleProgramException incompatible
                             ? incompatible.getMessage()
                             : "command " + entry.index() + ":" + ordinal + " fails with " + e.thrown()
-                                    + ": restore the data before it with --restore-before",
+                                    + (e.thrown() instanceof OutOfMemoryError
+                                            ? ": restore with a larger heap (-Xmx), or put tables on disk (--table-store)."
+                                                    + " Only if that command fails in every heap, restore the data before it with --restore-before"
+                                            : ": restore the data before it with --restore-before"),
                     e);
         }
     }

@@ -5,7 +5,6 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.MemoryAccount;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.admin.NodeStatus;
@@ -479,9 +478,9 @@ public final class StateMachineRunner implements RequestOutcomes {
         clients.closeInProcess();
     }
 
-    /** See {@link MemoryAccount#outgrownField}. Thread-safe. */
-    public Optional<String> outgrownField() {
-        return state.machine().capability(MemoryAccount.class).flatMap(MemoryAccount::outgrownField);
+    /** Returns a {@linkplain Machine#capability capability} of the current state machine. Thread-safe. */
+    public <T> Optional<T> capability(Class<T> type) {
+        return state.machine().capability(type);
     }
 
     public VersionRange versions() {

@@ -178,6 +178,12 @@ public final class FailedStepResolver {
                 policies.set(step, Policy.RETRY, step.index());
             }
         }
+        if (thrown instanceof OutOfMemoryError) {
+            LOG.error(
+                    "a command of entry {} has filled the heap. If that repeats on all nodes, start them with a larger heap (-Xmx)."
+                            + " If the command would fill any heap, see 'Drop a command that does not end' in the manual",
+                    step.index());
+        }
         rebuilder.failed(thrown, entry.index());
         return false;
     }

@@ -19,15 +19,19 @@ final class FailureCauses {
     /** Whether the members may drop the step. They never do for a disk or a full heap, which would fail the following steps too. */
     static boolean mayBeCommand(Throwable failure, boolean hasOwnStore) {
         if (failure instanceof OutOfMemoryError) {
-            Runtime heap = Runtime.getRuntime();
-            // The JVM has just collected the garbage.
             return isArrayTooLong(failure)
-                    || (String.valueOf(failure.getMessage()).startsWith("Java heap space")
-                            && heap.totalMemory() - heap.freeMemory() < heap.maxMemory() / 4);
+                    || (String.valueOf(failure.getMessage()).startsWith("Java heap space") && isHeapHalfFree());
         } else if (failure instanceof IOException || failure instanceof UncheckedIOException) {
             return hasOwnStore ? isAboutData(failure) : !isAboutDisk(failure);
         }
         return failure instanceof Error && !(failure instanceof TableStoreError);
+    }
+
+    /** What the failed step has allocated for itself was still in use when the JVM last collected the garbage. */
+    private static boolean isHeapHalfFree() {
+        Runtime heap = Runtime.getRuntime();
+        heap.gc();
+        return heap.totalMemory() - heap.freeMemory() < heap.maxMemory() / 2;
     }
 
     /** Whether a silent member may have completed a step that has failed like this on a large stack. */

@@ -72,7 +72,17 @@ public final class HealthCommands {
 
     private static NodeProblem withoutGroups(NodeProblem problem) {
         return switch (problem.kind()) {
-            case DIVERGED, SLOW_DISK, STORE_STALLED, SNAPSHOTS, BACKUPS, OTHER ->
+            case DIVERGED,
+                    MIGRATION,
+                    FEED,
+                    FAILED_WRITES,
+                    EARLY_WRITES,
+                    LARGE_STATE,
+                    SLOW_DISK,
+                    STORE_STALLED,
+                    SNAPSHOTS,
+                    BACKUPS,
+                    OTHER ->
                 new NodeProblem(
                         problem.kind(),
                         problem.node(),

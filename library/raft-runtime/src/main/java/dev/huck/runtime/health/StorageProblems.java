@@ -1,7 +1,10 @@
 package dev.huck.runtime.health;
 
+import dev.huck.btree.TreeOwner;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Health;
+import dev.huck.raft.api.MemoryAccount;
+import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.admin.NodeProblem;
 import dev.huck.raft.api.admin.NodeProblem.Kind;
 import dev.huck.runtime.apply.StateMachineRunner;
@@ -53,7 +56,7 @@ public final class StorageProblems {
                             : null);
             HeapMonitor heap = host.heap();
             if (heap != null) {
-                problems.add(self -> heapProblems(heap, runner.appliedIndex(), self));
+                problems.add(self -> heapProblems(heap, runner, self));
             }
             problems.add(
                     Kind.RESTORED,
@@ -110,10 +113,17 @@ public final class StorageProblems {
         });
         problems.add(
                 Kind.LARGE_STATE,
-                self -> runner.outgrownField()
+                self -> runner.capability(MemoryAccount.class)
+                        .flatMap(MemoryAccount::outgrownField)
                         .map(field -> "On node " + self + ", the field " + field + " of " + group
                                 + " is so large that snapshots"
                                 + " need much heap, and make commands wait: make it a Table.")
+                        .orElse(null));
+        problems.add(
+                Kind.MIGRATION,
+                self -> runner.capability(SchemaAware.class)
+                        .flatMap(SchemaAware::unfinishedMigration)
+                        .map(what -> "On node " + self + ", in " + group + ", " + what + ".")
                         .orElse(null));
         problems.add(Kind.SNAPSHOTS, self -> {
             String failure = runner.persistence().snapshots().lastFailure();
@@ -125,10 +135,13 @@ public final class StorageProblems {
     }
 
     /** Also measures the heap of a node that leads no group, or gets no writes. */
-    private static List<NodeProblem> heapProblems(HeapMonitor heap, long appliedIndex, String self) {
-        String advice =
-                ": MEMORY STATS shows what fills it. Delete data, or start all nodes with a larger heap (-Xmx).";
-        if (heap.isFull(appliedIndex)) {
+    private static List<NodeProblem> heapProblems(HeapMonitor heap, StateMachineRunner runner, String self) {
+        boolean couldMove =
+                !runner.isOnDisk() && runner.capability(TreeOwner.class).isPresent();
+        String advice = ": MEMORY STATS shows what fills it. Delete data, "
+                + (couldMove ? "move the tables to disk (--table-store), " : "")
+                + "or start all nodes with a larger heap (-Xmx).";
+        if (heap.isFull(runner.appliedIndex())) {
             return List.of(new NodeProblem(
                     Kind.HEAP_FULL,
                     self,

@@ -340,8 +340,10 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
         while (true) {
             SnapshotInfo info = snapshots.newest();
             if (info != null && info.isMarker()) {
-                throw new IOException(info.name() + " has no data, because the program that wrote it keeps its state on"
-                        + " disk: start that program, or move the data with a backup");
+                throw new IOException(
+                        info.name() + " has no data, because the state was on disk. If the folder of a table"
+                                + " store is gone, start with the option --table-store. If the program had a store of its own, start"
+                                + " that program, or move the data with a backup");
             }
             if (info != null && info.length() >= LARGE_SNAPSHOT_BYTES) {
                 machine.reclaimMemory(); // Its slow consumers would keep the old data beside the new.

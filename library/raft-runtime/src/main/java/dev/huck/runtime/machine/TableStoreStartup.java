@@ -23,7 +23,9 @@ record TableStoreStartup(TableStoreFolder folder, Supplier<? extends Machine> pr
 
     /** Opens the store. A damaged one is replaced by an empty one, if the node can get the data again. */
     DiskStateKeeper open() throws IOException {
-        if (folder.isMarkedDamaged() && hasOtherSource()) {
+        if (!folder.exists()) {
+            LOG.info("this node keeps its tables in {} from now on", folder.path());
+        } else if (folder.isMarkedDamaged() && hasOtherSource()) {
             setAside("the last run has found damage");
         }
         try {
@@ -66,6 +68,7 @@ record TableStoreStartup(TableStoreFolder folder, Supplier<? extends Machine> pr
 
     /** Saves the store's state as a snapshot, and only then deletes the store. */
     void moveToHeap() throws IOException {
+        LOG.info("moving the tables from {} to the heap", folder.path());
         try (MachineSource machines = MachineSource.onDisk(program, open());
                 SnapshotStore snapshots = openSnapshots()) {
             ReplicatedState state = new ReplicatedState(machines, snapshots, () -> 0, () -> 0);
@@ -85,7 +88,6 @@ record TableStoreStartup(TableStoreFolder folder, Supplier<? extends Machine> pr
             }
         }
         folder.delete();
-        LOG.info("moved the tables from {} to the heap", folder.path());
     }
 
     /** A program that the cluster would refuse must not write the only copy of the data. */

@@ -77,6 +77,9 @@ import org.slf4j.LoggerFactory;
 public abstract class AbstractNode implements Node, Gateway {
     private static final Logger LOG = EngineLogger.of("dev.huck.raft");
 
+    private static final String OUT_OF_MEMORY_ADVICE = ". Give it a larger heap (-Xmx). If one command fills every heap"
+            + " again at each start, see 'Drop a command that does not end' in the manual";
+
     /** How long a node that has run out of memory may take to stop cleanly. */
     private static final long OUT_OF_MEMORY_STOP_TIMEOUT_NANOS = 10_000_000_000L;
 
@@ -87,7 +90,8 @@ public abstract class AbstractNode implements Node, Gateway {
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     /** Allocated in advance, because the heap may be full when this exception is needed. */
     private final HuckException noMemory = new HuckException.StorageFailed(
-            "ERR the node stopped: out of memory, with too little left to stop in order", new OutOfMemoryError());
+            "ERR the node stopped: out of memory, with too little left to stop in order" + OUT_OF_MEMORY_ADVICE,
+            new OutOfMemoryError());
 
     @SuppressWarnings("this-escape") // the tasks open clients only once the node runs
     private final LeaderTasks leaderTasks = new LeaderTasks(this::clients);
@@ -688,7 +692,10 @@ public abstract class AbstractNode implements Node, Gateway {
         try {
             return cause == null || cause instanceof HuckException
                     ? (HuckException) cause
-                    : new HuckException.StorageFailed("ERR the node stopped: " + IoErrors.describe(cause), cause);
+                    : new HuckException.StorageFailed(
+                            "ERR the node stopped: " + IoErrors.describe(cause)
+                                    + (cause instanceof OutOfMemoryError ? OUT_OF_MEMORY_ADVICE : ""),
+                            cause);
         } catch (OutOfMemoryError e) {
             return noMemory;
         }

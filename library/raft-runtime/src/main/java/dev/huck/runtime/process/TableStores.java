@@ -108,7 +108,14 @@ public final class TableStores implements AutoCloseable {
 
     private synchronized TableStore.Factory factory(String name) throws IOException {
         if (factory == null) {
-            factory = provider(name, "").newFactory(options.tableStoreMemoryBytes());
+            try {
+                factory = provider(name, "").newFactory(options.tableStoreMemoryBytes());
+            } catch (LinkageError e) {
+                throw new StartFailed(
+                        "ERR the table store '" + name + "' can't be loaded (" + e
+                                + "): put its dependencies on the path too",
+                        e);
+            }
             factoryName = name;
         } else if (!name.equals(factoryName)) {
             throw new IOException("the other groups of this node use the table store '" + factoryName + "'");

@@ -24,6 +24,8 @@ public record NodeProblem(Kind kind, String node, String description) {
         DISK_FULL,
         /** The node's heap is so full that writes are refused. */
         HEAP_FULL,
+        /** A migration of some group's data is running or has failed, so calls wait or are refused. */
+        MIGRATION,
         /** The node's heap will soon be full. */
         HEAP_LOW,
         /** A named consumer has not read half of what the feed of some group can keep. */

@@ -180,7 +180,9 @@ class NodeShutdownAndFailureTest {
         awaitLeader(node);
         node.client().send("inc");
         HuckException stopped = assertThrows(HuckException.class, node::awaitClose);
-        assertEquals("ERR the node stopped: out of memory: planned", stopped.getMessage());
+        assertTrue(
+                stopped.getMessage().startsWith("ERR the node stopped: out of memory: planned. Give it a larger heap"),
+                stopped.getMessage());
     }
 
     @Test
