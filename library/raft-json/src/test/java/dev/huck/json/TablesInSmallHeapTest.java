@@ -25,6 +25,9 @@ class TablesInSmallHeapTest {
         @Write
         int removeSome();
 
+        @Write
+        void addEndlessNote();
+
         @Read
         int size();
     }
@@ -49,6 +52,11 @@ class TablesInSmallHeapTest {
         }
 
         @Override
+        public void addEndlessNote() {
+            notes.put(++lastId, "x".repeat(55_000_000).replace("x", "yyy"));
+        }
+
+        @Override
         public int size() {
             return notes.size();
         }
@@ -56,19 +64,29 @@ class TablesInSmallHeapTest {
 
     @Test
     void fullHeapRefusesGrowthAndRecovers(@TempDir Path folder) throws Exception {
+        run(folder, "-XX:+ExitOnOutOfMemoryError", "fill");
+    }
+
+    @Test
+    void writeWhoseOwnGarbageFillsTheHeapIsDropped(@TempDir Path folder) throws Exception {
+        run(folder, "-XX:-ExitOnOutOfMemoryError", "garbage");
+    }
+
+    private static void run(Path folder, String flag, String scenario) throws Exception {
         Path output = folder.resolve("output");
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx96m",
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseG1GC",
-                        "-XX:+ExitOnOutOfMemoryError",
+                        flag,
                         "-cp",
                         System.getProperty("java.class.path")
                                 + File.pathSeparator
                                 + System.getProperty("jdk.module.path", ""),
                         TablesInSmallHeapTest.class.getName(),
-                        folder.resolve("data").toString())
+                        folder.resolve("data").toString(),
+                        scenario)
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
@@ -80,6 +98,15 @@ class TablesInSmallHeapTest {
     }
 
     public static void main(String[] arguments) throws InterruptedException {
+        if (arguments[1].equals("garbage")) {
+            try (Node node = open(Path.of(arguments[0]))) {
+                Notes notes = node.client().as(Notes.class);
+                ServiceDriver.assertFails(RuntimeException.class, "dropped", notes::addEndlessNote);
+                notes.add(1, 1);
+                assertEquals(1, notes.size());
+            }
+            return;
+        }
         int stored = fill(Path.of(arguments[0]));
         try (Node node = open(Path.of(arguments[0]))) {
             Notes notes = node.client().as(Notes.class);
