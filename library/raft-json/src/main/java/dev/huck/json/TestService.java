@@ -115,9 +115,8 @@ public final class TestService<T> {
     public static <T, E extends Exception> void onDisk(Class<T> service, T implementation, Path folder, Test<T, E> test)
             throws E, IOException {
         ServiceMachine machine = (ServiceMachine) Machines.of(service, implementation);
-        if (!(machine instanceof TreeOwner tables)) {
-            throw new IllegalArgumentException("only a service with a Table can be on disk");
-        }
+        TreeOwner tables = machine.capability(TreeOwner.class)
+                .orElseThrow(() -> new IllegalArgumentException("only a service with a Table can be on disk"));
         TableStoreProvider provider = Providers.choose(TableStoreProvider.class, TableStoreProvider::name, "");
         // Without room for changes in the heap, each write reads what the earlier ones have changed from the store.
         try (TableStore.Factory stores = provider.newFactory(STORE_MEMORY_BYTES);
