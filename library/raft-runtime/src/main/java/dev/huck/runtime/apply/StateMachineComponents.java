@@ -18,6 +18,7 @@ import dev.huck.runtime.comparison.StateChooser;
 import dev.huck.runtime.comparison.StateComparer;
 import dev.huck.runtime.comparison.StateCopier;
 import dev.huck.runtime.comparison.StateMachineRebuilder;
+import dev.huck.runtime.comparison.SuspicionTracker;
 import dev.huck.runtime.engine.Replicator;
 import dev.huck.runtime.env.BatchExecutor;
 import dev.huck.runtime.env.BatchingQueue;
@@ -115,7 +116,8 @@ final class StateMachineComponents {
         WriteExecutor executor =
                 new WriteExecutor(() -> state.clients().schemas().recorded());
         failedWrites = executor.failures();
-        persistence = new StatePersistence(state, shared, executor, thread, snapshotThread, clients);
+        SuspicionTracker suspicion = new SuspicionTracker(env.disk());
+        persistence = new StatePersistence(state, shared, executor, thread, snapshotThread, clients, suspicion);
         tickScheduler = new ReplicatedTimeTickScheduler(shared.host(), inbox, state, executor, proposer, clients);
         state.proposeTo(new ProposedWriteSender(thread, state, clients::openInternal)::schedule);
         deliveryAcks = new DeliveryAckSender(thread, env::nanoTime, clients);
@@ -165,7 +167,8 @@ final class StateMachineComponents {
                 replica == null ? Groups.DEFAULT : replica.group(),
                 env::nanoTime,
                 () -> proposer.state().leader(),
-                state::choice);
+                state::choice,
+                suspicion);
         state.setSelf(self);
         state.refuseClientsWith(divergence::refusal);
         shared.host().problems().add(NodeProblem.Kind.DIVERGED, divergence::describe);
@@ -230,6 +233,7 @@ final class StateMachineComponents {
         divergenceDetector.onMatch(member -> {
             metrics.add("digests_matched", 1);
             divergence.onEqualResults(member);
+            chooser.onEqualResults();
         });
         if (replica != null) {
             divergenceDetector.slowDownWhenIdle();

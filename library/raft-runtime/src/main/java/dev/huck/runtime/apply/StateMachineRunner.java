@@ -130,7 +130,7 @@ public final class StateMachineRunner implements RequestOutcomes {
             parts.subscriberReporter.start(logged > 0);
             parts.failedSteps.start(logged);
             parts.comparer.start(logged);
-            parts.chooser.start();
+            parts.chooser.start(logged);
             parts.startup.beginReplay(logged);
         });
         parts.divergenceDetector.start();

@@ -2,6 +2,7 @@ package dev.huck.runtime.apply;
 
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.runtime.comparison.SuspicionTracker;
 import dev.huck.runtime.engine.ReplicatedMachine;
 import dev.huck.runtime.engine.Replicator;
 import dev.huck.runtime.entry.OutcomeRecord;
@@ -31,6 +32,7 @@ public final class StatePersistence {
     final OutcomeWriter outcomes;
     final SchemaGuard schemas;
     private final ReplicatedState state;
+    private final SuspicionTracker suspicion;
     private final ProcessResources host;
     private final Replicator replicator;
     private final SnapshotStore snapshotStore;
@@ -58,7 +60,9 @@ public final class StatePersistence {
             WriteExecutor executor,
             EventThread machineThread,
             EventThread snapshotThread,
-            ConnectedClients clients) {
+            ConnectedClients clients,
+            SuspicionTracker suspicion) {
+        this.suspicion = suspicion;
         this.state = state;
         this.host = shared.host();
         this.replicator = shared.engine().replicator();
@@ -268,7 +272,12 @@ public final class StatePersistence {
     }
 
     private boolean maySave() {
-        return isStateValid() && state.unverifiedUntil() == 0 && !state.choice().isSuperseded();
+        return isStateValid() && state.unverifiedUntil() == 0 && !isWrong();
+    }
+
+    /** A snapshot of such a state could reach other nodes, and would keep a corrected program from computing the right state. */
+    private boolean isWrong() {
+        return state.choice().isSuperseded() || suspicion.wasOutlier();
     }
 
     private boolean isStateValid() {
@@ -283,7 +292,7 @@ public final class StatePersistence {
             deferredSavers.add(saver);
         } else {
             replicator.snapshotAbandoned(
-                    state.choice().isSuperseded() ? "another node's state was chosen" : "the machine is being rebuilt");
+                    isWrong() ? "the state differs from that on other nodes" : "the machine is being rebuilt");
         }
     }
 

@@ -229,8 +229,8 @@ public final class DivergenceDetector {
         }
         long peer = report.storeId();
         if (digest.at(report.index()) == report.digest()) {
-            onMatch.accept(peer);
             matchIndexes.put(peer, report.index());
+            onMatch.accept(peer);
             reportedByPeer.remove(peer);
         } else if (inquiry == null && !isSettled(reportedByPeer.get(peer))) {
             begin(report.index());

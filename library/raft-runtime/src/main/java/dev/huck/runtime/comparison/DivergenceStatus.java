@@ -33,6 +33,7 @@ public final class DivergenceStatus {
     private final LongSupplier clock;
     private final LongSupplier leader;
     private final Supplier<StateChoice> choice;
+    private final SuspicionTracker suspicion;
     private long lastLeader;
     /** Spares each command the lock until the first undecided difference. */
     private volatile boolean hasBeenUndecided;
@@ -63,7 +64,13 @@ public final class DivergenceStatus {
      * @param leader returns the leader's store id, or 0
      */
     public DivergenceStatus(
-            long self, String group, LongSupplier clock, LongSupplier leader, Supplier<StateChoice> choice) {
+            long self,
+            String group,
+            LongSupplier clock,
+            LongSupplier leader,
+            Supplier<StateChoice> choice,
+            SuspicionTracker suspicion) {
+        this.suspicion = suspicion;
         this.choice = choice;
         this.leader = leader;
         this.self = self;
@@ -73,6 +80,10 @@ public final class DivergenceStatus {
 
     long self() {
         return self;
+    }
+
+    SuspicionTracker suspicion() {
+        return suspicion;
     }
 
     synchronized void onConfiguration(Configuration applied) {
@@ -105,8 +116,14 @@ public final class DivergenceStatus {
     public @Nullable String refusal() {
         StateChoice applied = choice.get();
         boolean refuses = applied.isSuperseded()
+                || awaitsComparison(applied)
                 || (applied.provisional() == 0 ? hasBeenUndecided && awaitsChoice() : applied.provisional() != self);
         return refuses ? NOT_SERVED : null;
+    }
+
+    /** Whether the state differed before this node's start. A provisional choice outweighs that, unless a majority has found it wrong. */
+    private boolean awaitsComparison(StateChoice applied) {
+        return suspicion.wasOutlier() || (suspicion.fromEarlierRun() != null && applied.provisional() != self);
     }
 
     /** Until all members can log a choice, the leader's state is served. */
@@ -194,7 +211,7 @@ public final class DivergenceStatus {
                     + (isUnrecoverable
                             ? "does not serve the group. If the nodes run different programs, it may be the only node with"
                                     + " the right data: keep its directory, and start all nodes with the previous program. Otherwise"
-                                    + " empty its directory and let it join again."
+                                    + " empty its directory, and start it with --join and --readmit."
                             : "is rebuilding it.");
         }
         StateChoice applied = choice.get();
@@ -205,10 +222,18 @@ public final class DivergenceStatus {
                             ? " The two nodes run different programs. Send RAFT CHOOSE with the node that has the right data."
                             : " The node is installing the chosen state. If no node has it any more, send RAFT CHOOSE with another node.");
         }
+        if (awaitsComparison(applied)) {
+            return state
+                    + " differed from that on other nodes before the node's start, so it is not served until all members"
+                    + " have compared their states, or a majority has the same. Start the members that are down, and correct"
+                    + " this node's program or settings; RAFT COMPARE repeats the comparison. If a member is lost or out of service,"
+                    + " send RAFT CHOOSE with the node that has the right data.";
+        }
         if (applied.provisional() != 0) {
             return state + " may differ from that on other nodes, and no majority shows which is right, so only "
                     + nodes(Set.of(applied.provisional())) + " serves until all members have compared their states."
-                    + " Start the members that are down, or send RAFT CHOOSE with the node that has the right data.";
+                    + " A member that is down or out of service can't take part: start or replace it. Or send RAFT CHOOSE"
+                    + " with the node that has the right data, which the others then install.";
         }
         if (!undecided.isEmpty()) {
             return state + " differs from that on " + nodes(undecided.keySet()) + " ("
@@ -217,7 +242,8 @@ public final class DivergenceStatus {
                     + (configuration.protocol() >= StateChoice.MIN_PROTOCOL
                             ? "the nodes are choosing one state."
                             : "only the leader's state is served. Move the leadership to a node"
-                                    + " with the right data, and let the nodes that differ join again with empty directories.");
+                                    + " with the right data, and let the nodes that differ join again with empty directories"
+                                    + " and --readmit.");
         }
         return event != null && clock.getAsLong() - eventAt < REBUILD_REPORTED_NANOS ? state + event : null;
     }

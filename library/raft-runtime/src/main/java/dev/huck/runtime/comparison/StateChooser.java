@@ -12,6 +12,7 @@ import dev.huck.runtime.machine.ReplicatedState;
 import dev.huck.runtime.machine.StateChoice;
 import dev.huck.runtime.machine.StateDigest;
 import dev.huck.runtime.reply.DeterministicHash;
+import dev.huck.runtime.storage.SuspicionFile;
 import java.util.BitSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +33,9 @@ public final class StateChooser {
     /** How long any other replica waits, because the leader may never notice the difference. */
     private static final int FOLLOWER_TICKS = 12;
 
+    /** How long a replica waits that differed before its start, so that any other comes first. */
+    private static final int SUSPECT_TICKS = 2 * FOLLOWER_TICKS;
+
     private static final int TICKS_PER_TRANSFER = 6;
 
     private final long self;
@@ -43,6 +47,7 @@ public final class StateChooser {
     private final StateComparer comparer;
     private final StateMachineRebuilder rebuilder;
     private final DivergenceStatus status;
+    private final SuspicionTracker suspicion;
     private final ChosenStateTransfer transfer;
 
     /** The recent entries whose results this replica has given to its own clients, by index modulo the number of kept digests. */
@@ -65,6 +70,9 @@ public final class StateChooser {
     /** The applied index when the last choice was seen. */
     private long seenAt;
 
+    /** How often a majority's results were equal to this replica's while only checksums could end its suspicion. */
+    private long equalResults;
+
     private boolean needsCopy;
     private boolean hasAskedForComparison;
     private boolean isProposing;
@@ -84,6 +92,7 @@ public final class StateChooser {
             ChosenStateTransfer transfer) {
         this.status = rebuilder.status();
         this.self = status.self();
+        this.suspicion = status.suspicion();
         this.inbox = inbox;
         this.state = state;
         this.log = log;
@@ -96,7 +105,9 @@ public final class StateChooser {
         comparer.onCompared(this::onCompared);
     }
 
-    public void start() {
+    /** @param logged the last index in this node's log */
+    public void start(long logged) {
+        suspicion.start(logged);
         isStarted = true;
         checkChoice();
     }
@@ -128,7 +139,25 @@ public final class StateChooser {
 
     // ---- what the comparisons find
 
+    /** Called whenever a member's results are found equal to this replica's. */
+    public void onEqualResults() {
+        SuspicionFile suspected = suspicion.current();
+        if (suspected == null || !isMajority(detector.membersMatchingFrom(suspected.index()))) {
+            return;
+        }
+        if (!suspected.isInChecksum() || !comparer.canCompare()) {
+            suspicion.clear();
+        } else if (suspicion.fromEarlierRun() != null && Long.bitCount(++equalResults) == 1) {
+            // Regular comparisons may be turned off. The pauses double, so that the log of an idle group hardly grows.
+            var unused = comparer.compare();
+        }
+    }
+
     private void onCompared(StateComparison comparison) {
+        SuspicionFile suspected = suspicion.current();
+        if (suspected != null && comparison.index() >= suspected.index() && isMajority(comparison.equalMembers())) {
+            suspicion.clear();
+        }
         StateDivergence divergence = comparison.divergence();
         if (isMajority(comparison.equalMembers()) && !state.isSettled(comparison.index())) {
             onMajority();
@@ -183,8 +212,21 @@ public final class StateChooser {
 
     // ---- what the log decides
 
+    /** Ends a suspicion if this replica has the chosen state, or if no other member is left to differ from. */
+    private void checkSuspicion(StateChoice choice) {
+        SuspicionFile suspected = suspicion.current();
+        if (suspected != null
+                && !choice.isSuperseded()
+                && state.index() >= suspected.index()
+                && (choice.index() > suspected.index()
+                        || state.configuration().members().size() == 1)) {
+            suspicion.clear();
+        }
+    }
+
     private void checkChoice() {
         StateChoice choice = state.choice();
+        checkSuspicion(choice);
         if (choice.number() == seenNumber || !isStarted) {
             return;
         }
@@ -209,6 +251,7 @@ public final class StateChooser {
         forgetDifferences();
         needsCopy = choice.isSuperseded();
         if (choice.isSuperseded()) {
+            suspicion.record(choice.index() - 1, /* isOutlier= */ false, /* isInChecksum= */ true);
             rebuilder.discardOutcomes();
             status.onSuperseded(!mayInstall(choice));
         } else if (choice.index() == state.index() && choice.chosen() == self) {
@@ -248,7 +291,7 @@ public final class StateChooser {
             replaceState(choice);
         } else if (choice.provisional() == 0) {
             proposeSelf(choice);
-        } else if (hasMajority) {
+        } else if (hasMajority || (choice.provisional() == self && suspicion.wasOutlier())) {
             propose(choice.chooseProvisionally(0));
         } else if (choice.provisional() == self && isDecisive) {
             propose(choice.chooseFinally(self, program()));
@@ -292,7 +335,10 @@ public final class StateChooser {
         StateDivergence found = finding;
         boolean isLeader = log.isLeader();
         boolean isFirst = found != null && (found.exact() ? answered.get(bitOf(found.index())) : isLeader);
-        if (isFirst || ticks >= (isLeader ? LEADER_TICKS : FOLLOWER_TICKS)) {
+        boolean isDue = suspicion.fromEarlierRun() == null
+                ? isFirst || ticks >= (isLeader ? LEADER_TICKS : FOLLOWER_TICKS)
+                : !suspicion.wasOutlier() && ticks >= SUSPECT_TICKS;
+        if (isDue) {
             propose(isDecisive ? choice.chooseFinally(self, program()) : choice.chooseProvisionally(self));
         }
     }

@@ -394,11 +394,16 @@ public final class StateComparer {
                     ? status.nodes(List.of(divergence.outlier())) + DIFFERS + "the other nodes"
                     : status.nodes(divergence.others()) + DIFFERS + status.nodes(List.of(channel.self()));
             fail(ended, "ERR the state on " + who + " (" + divergence.location() + "): see RAFT HEALTH");
+        } else if (comparison.missingMembers().contains(channel.self())) {
+            fail(
+                    ended,
+                    "ERR the comparison is incomplete, because " + status.nodes(List.of(channel.self()))
+                            + " has computed no checksum: if its state can't be saved, its log says why; otherwise try again");
         } else if (!comparison.missingMembers().isEmpty()) {
             fail(
                     ended,
                     "ERR the comparison is incomplete, because it lacks " + status.nodes(comparison.missingMembers())
-                            + ": see RAFT HEALTH, and try again");
+                            + ": see RAFT HEALTH and the log there, and try again");
         } else {
             request = null;
             ended.operators.forEach(operator -> operator.complete(null));

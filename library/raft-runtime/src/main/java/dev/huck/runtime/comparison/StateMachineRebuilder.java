@@ -10,6 +10,7 @@ import dev.huck.runtime.logging.EngineLogger;
 import dev.huck.runtime.machine.DiskStateKeeper;
 import dev.huck.runtime.machine.ReplicatedState;
 import dev.huck.runtime.machine.ReplicatedStateListener;
+import dev.huck.runtime.machine.StateChoice;
 import dev.huck.runtime.machine.WriteExecutor;
 import dev.huck.runtime.program.IncompatibleProgramException;
 import java.io.IOException;
@@ -132,6 +133,10 @@ public final class StateMachineRebuilder {
         }
         status.onDivergence(divergence);
         boolean isOutlier = divergence.outlier() == status.self();
+        // Before that protocol, no operator could end the suspicion with a choice.
+        if ((isOutlier || divergence.outlier() == 0) && state.configuration().protocol() >= StateChoice.MIN_PROTOCOL) {
+            status.suspicion().record(divergence.index(), isOutlier, divergence.part() != null);
+        }
         boolean isPrecaution = !isOutlier && mayBeChangedByARead(divergence);
         if (isOutlier || isPrecaution) {
             precaution = isPrecaution ? divergence : null;
@@ -241,8 +246,8 @@ public final class StateMachineRebuilder {
                     "this node's state still differs from the others' at index {} and can't be rebuilt: it continues"
                             + " to vote and to store the log, but serves nothing. If the nodes run different"
                             + " programs, this node may hold the right data: keep its directory, and start all nodes with"
-                            + " the previous program. Otherwise empty its directory and let it join again; then look for"
-                            + " non-deterministic code in the state machine",
+                            + " the previous program. Otherwise empty its directory, and start it with --join and --readmit;"
+                            + " then look for non-deterministic code in the state machine",
                     index);
         } else {
             CoverageMark.DIVERGED_MACHINE_REBUILT.reach();

@@ -146,7 +146,7 @@ public final class DiskStateKeeper {
         if (committedIndex() > 0) {
             throw new HuckException.StartFailed(
                     "ERR " + folder + " has data up to entry " + committedIndex() + ", but the node's other files are"
-                            + " missing: put them back, or empty the directory",
+                            + " missing: put them back, or empty the directory (a member then needs --join and --readmit)",
                     null);
         }
     }

@@ -17,7 +17,16 @@ public final class FailedWrites {
     private record Last(long count, String what, long index, Instant time) {}
 
     private volatile @Nullable Last last;
-    private long lastNanos;
+
+    /** How many failures of the last failure's entry were counted. */
+    private int counted;
+
+    /** How many failures this run of the current entry has had. */
+    private int inEntry;
+
+    void beginEntry() {
+        inEntry = 0;
+    }
 
     void add(String command, WriteContext context) {
         record("'" + command + "'", context);
@@ -34,11 +43,13 @@ public final class FailedWrites {
     }
 
     private void record(String what, WriteContext context) {
-        if (context.nanos() < lastNanos) {
+        Last before = last;
+        inEntry++;
+        if (before != null
+                && (context.index() < before.index || (context.index() == before.index && inEntry <= counted))) {
             return; // A rebuild repeats the write.
         }
-        lastNanos = context.nanos();
-        Last before = last;
+        counted = inEntry;
         Instant time = context.wallTime();
         last = new Last(before != null && isReported(before, time) ? before.count + 1 : 1, what, context.index(), time);
     }

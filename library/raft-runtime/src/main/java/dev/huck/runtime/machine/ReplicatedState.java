@@ -522,7 +522,7 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
         if (!discardSnapshotsFrom(
                 index, isCommitted && newest != null ? newest.position().index() : 0)) {
             throw new IOException("the state on disk includes a command of entry " + index + " that the members have"
-                    + " dropped: empty this node's directory and let it join again");
+                    + " dropped: empty this node's directory, and start it with --join and --readmit");
         }
     }
 

@@ -58,6 +58,7 @@ public final class WriteExecutor {
     public void beginEntry(LogEntry entry) {
         policies.beginEntry(entry.index());
         outcomes.beginEntry(entry);
+        failures.beginEntry();
     }
 
     /** Returns the tracker to which this executor reports the outcome of each step. */

@@ -16,6 +16,7 @@ import dev.huck.raft.api.ComparableState;
 import dev.huck.raft.api.DiskState;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Node;
+import dev.huck.raft.api.NodeDirectory;
 import dev.huck.raft.api.Read;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
@@ -35,6 +36,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -407,6 +409,112 @@ class StateChoiceTest {
             awaitProblem(cluster.node(down), "was rebuilt");
             awaitOnlyAnswer(cluster, "1", 0, 1, 2);
             awaitEqualStates(cluster);
+        }
+    }
+
+    /** Leaves node 0 out of service, with a number that is too high by 1. Unless that is silent, a result shows it. */
+    private static void outvoteFirstNode(TestCluster cluster, boolean isSilent) throws Exception {
+        awaitOnlyAnswer(cluster, "0", 0, 1, 2);
+        call(cluster.node(1), "useversion");
+        if (!isSilent) {
+            add(cluster.node(1));
+        }
+        Await.until("node 0 is out of service", () -> {
+            call(cluster.node(1), "raft", "compare");
+            return call(cluster.node(0), "number").contains("can't be rebuilt");
+        });
+    }
+
+    private static Machine lotteryWithVersion(int version, boolean offersState) {
+        return new Lottery(version) {
+            @Override
+            public Optional<ComparableState> comparableState() {
+                return offersState ? super.comparableState() : Optional.empty();
+            }
+        };
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, correct", "true, choose"})
+    void outvotedReplicaServesNothingAfterARestartOfAllNodes(boolean offersState, String remedy) throws Exception {
+        try (TestCluster cluster = TestCluster.of(3, () -> lotteryWithVersion(1, offersState))
+                .options(options -> options.compareInterval(Duration.ZERO))
+                .start()) {
+            AtomicInteger version = new AtomicInteger(2);
+            cluster.upgrade(0, () -> lotteryWithVersion(version.get(), offersState));
+            outvoteFirstNode(cluster, offersState);
+            String right = offersState ? "1" : "2";
+            IntStream.range(0, 3).forEach(cluster::kill);
+            cluster.restart(0);
+            cluster.restart(1);
+            assertRefuses(cluster.node(0));
+            awaitProblem(cluster.node(1), "before the node's start", "RAFT CHOOSE");
+            awaitProblem(
+                    cluster.node(1), "only node " + cluster.node(1).status().id() + " serves");
+            awaitOnlyAnswer(cluster, right, 1);
+            assertRefuses(cluster.node(0));
+
+            assertTrue(call(cluster.node(0), "raft", "snapshot", "now").startsWith("ERR"));
+            if (remedy.equals("choose")) {
+                assertEquals(
+                        "OK",
+                        call(
+                                cluster.node(1),
+                                "raft",
+                                "choose",
+                                cluster.node(1).status().id()));
+            } else {
+                version.set(1);
+                restart(cluster, 0);
+            }
+            awaitOnlyAnswer(cluster, right, 0, 1);
+            assertFalse(Files.exists(cluster.directory(0).resolve("node.suspect")));
+        }
+    }
+
+    @Test
+    void outvotedReplicaWithACorrectedProgramAsksForTheComparisonThatLetsItServe() throws Exception {
+        try (TestCluster cluster = TestCluster.of(3, () -> new Lottery(1))
+                .options(options -> options.compareInterval(Duration.ZERO))
+                .start()) {
+            AtomicInteger version = new AtomicInteger(2);
+            cluster.upgrade(0, () -> new Lottery(version.get()));
+            outvoteFirstNode(cluster, /* isSilent= */ true);
+            version.set(1);
+            restart(cluster, 0);
+            awaitOnlyAnswer(cluster, "1", 0);
+        }
+    }
+
+    @Test
+    void outvotedReplicaServesOnceItIsTheOnlyMember() throws Exception {
+        try (TestCluster cluster = TestCluster.of(3, () -> new Lottery(1)).start()) {
+            cluster.upgrade(0, () -> new Lottery(2));
+            outvoteFirstNode(cluster, /* isSilent= */ true);
+            IntStream.range(0, 3).forEach(cluster::kill);
+            try (NodeDirectory directory = NodeDirectory.open(cluster.directory(0))) {
+                directory.forceConfiguration().carryOut();
+            }
+            cluster.restart(0);
+            awaitOnlyAnswer(cluster, "2", 0);
+        }
+    }
+
+    @Test
+    void operatorEndsAProvisionalChoiceWhileAMemberIsOutOfService() throws Exception {
+        try (TestCluster cluster = TestCluster.of(3, () -> new Lottery(1)).start()) {
+            cluster.upgrade(0, () -> new Lottery(2));
+            outvoteFirstNode(cluster, /* isSilent= */ true);
+            String given = call(cluster.node(1), "draw");
+            awaitProblem(cluster.node(1), "down or out of service", "RAFT CHOOSE");
+            assertEquals(
+                    "OK",
+                    call(
+                            cluster.node(1),
+                            "raft",
+                            "choose",
+                            cluster.node(1).status().id()));
+            awaitOnlyAnswer(cluster, given, 1, 2);
         }
     }
 
