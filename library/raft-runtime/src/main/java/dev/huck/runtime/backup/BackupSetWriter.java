@@ -203,6 +203,9 @@ public final class BackupSetWriter implements GroupBackupCommand.Writer {
                 byte[] bytes = ((Result.Bulk) ask(client, group, "snapshot", "read", id, "range", at, at + chunkBytes))
                         .bytes();
                 file.write(at, bytes, 0, bytes.length);
+                if (FolderStore.isSyncDue(at, chunkBytes)) {
+                    file.force();
+                }
             }
             file.force();
             BackupFile.check(file, name);

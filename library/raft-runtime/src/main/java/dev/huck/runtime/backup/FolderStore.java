@@ -22,6 +22,7 @@ import java.util.concurrent.ThreadLocalRandom;
 /** The local file system as a {@link BackupStore}, for URLs such as {@code file:///backups}. */
 public final class FolderStore implements BackupStore, BackupStoreProvider {
     private static final int CHUNK_BYTES = 1 << 20;
+    private static final long SYNC_INTERVAL_BYTES = 8 << 20;
 
     /** For {@link java.util.ServiceLoader}. */
     public FolderStore() {}
@@ -95,9 +96,17 @@ public final class FolderStore implements BackupStore, BackupStoreProvider {
             OutputStream out = Channels.newOutputStream(channel);
             for (long at = 0; at < source.length(); at += CHUNK_BYTES) {
                 out.write(source.content().read(at, (int) Math.min(CHUNK_BYTES, source.length() - at)));
+                if (isSyncDue(at, CHUNK_BYTES)) {
+                    channel.force(false);
+                }
             }
             channel.force(true);
         }
+    }
+
+    /** Whether to sync after a chunk of a large file. A sync of the log would wait for all that was written to its disk before. */
+    static boolean isSyncDue(long offset, long chunkBytes) {
+        return (offset + chunkBytes) / SYNC_INTERVAL_BYTES > offset / SYNC_INTERVAL_BYTES;
     }
 
     /** Renames a file atomically and durably. */

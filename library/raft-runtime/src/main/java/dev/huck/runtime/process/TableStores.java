@@ -85,7 +85,7 @@ public final class TableStores implements AutoCloseable {
         if (chosen.isPresent() && !chosen.get().equals(name)) {
             throw new StartFailed(
                     "ERR the tables in " + directory + " are in the store '" + name + "', and not in '" + chosen.get()
-                            + "': move them to the heap first, or let this node join again with an empty directory",
+                            + "': move them to the heap first, or let this node join again with an empty directory and --readmit",
                     null);
         }
         return new Folder(disk, directory, name, chosen.isPresent());
