@@ -1,5 +1,6 @@
 package dev.huck.simulator.planted;
 
+import dev.huck.btree.TreeFactory;
 import dev.huck.common.HostPort;
 import dev.huck.common.Texts;
 import dev.huck.raft.api.Node;
@@ -211,7 +212,8 @@ public final class PlantedBugRunner {
 
     private static String classPath() {
         List<String> places = new ArrayList<>();
-        for (Class<?> one : List.of(RaftNode.class, AbstractNode.class, HostPort.class, Node.class, Logger.class)) {
+        for (Class<?> one : List.of(
+                RaftNode.class, AbstractNode.class, HostPort.class, TreeFactory.class, Node.class, Logger.class)) {
             try {
                 places.add(Path.of(one.getProtectionDomain()
                                 .getCodeSource()
