@@ -14,10 +14,11 @@ import dev.huck.raft.api.Read;
 import dev.huck.raft.api.Retired;
 import dev.huck.raft.api.Since;
 import dev.huck.raft.api.Write;
+import dev.huck.raft.api.spi.Providers;
 import dev.huck.raft.api.spi.TableStore;
+import dev.huck.raft.api.spi.TableStoreProvider;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import dev.huck.raft.testkit.cluster.TestGroup;
-import dev.huck.tables.rocksdb.RocksTableStoreProvider;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -191,7 +192,8 @@ class MixedStoresTest {
     /** Stops a node, and counts the entries of its store that have a text. */
     private static long countEntries(TestCluster cluster, int number, String text) throws IOException {
         cluster.node(number).close();
-        try (TableStore.Factory stores = new RocksTableStoreProvider().newFactory(32 << 20);
+        try (TableStore.Factory stores = Providers.choose(TableStoreProvider.class, TableStoreProvider::name, "rocksdb")
+                        .newFactory(32 << 20);
                 TableStore store = stores.open(cluster.directory(number).resolve("state.tables-rocksdb"));
                 TableStore.View view = store.view()) {
             return view.scan(new byte[] {0}, new byte[] {-1}, false, Integer.MAX_VALUE, Integer.MAX_VALUE).stream()

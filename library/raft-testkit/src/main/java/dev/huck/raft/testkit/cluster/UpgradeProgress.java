@@ -5,7 +5,9 @@ import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.admin.ConfigurationInfo;
 import dev.huck.raft.api.admin.GroupInfo;
+import dev.huck.raft.api.admin.NodeEvent;
 import dev.huck.raft.api.admin.NodeStatus;
+import dev.huck.raft.api.admin.PastEvent;
 import dev.huck.raft.api.admin.Role;
 import dev.huck.runtime.node.AbstractNode;
 import java.util.List;
@@ -48,9 +50,22 @@ final class UpgradeProgress {
         }
         Result reply = TestCluster.sendUntilAccepted(upgraded::client, "raft", new Object[] {"compare"});
         if (reply instanceof Result.Error error && error.message().contains(" differs from that on ")) {
-            throw new AssertionError("after the upgrade of a node: " + error.message()
-                    + ". Both programs replay the test's writes alike, so look for code that is not deterministic");
+            throw differs(error.message());
         }
+        // The cluster may have mended a difference before the comparison.
+        for (Node node : all) {
+            for (PastEvent past : node.pastEvents()) {
+                if (past.event() instanceof NodeEvent.Diverged diverged) {
+                    throw differs("at index " + diverged.index() + ", the state on " + node.address()
+                            + " differs from that on " + String.join(", ", diverged.others()));
+                }
+            }
+        }
+    }
+
+    private static AssertionError differs(String difference) {
+        return new AssertionError("after the upgrade of a node: " + difference
+                + ". Both programs replay the test's writes alike, so look for code that is not deterministic");
     }
 
     /** Waits until a group uses the newest version of its members, and each has taken the snapshot that follows. */
