@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.huck.client.HuckClient;
+import dev.huck.json.CallContext;
 import dev.huck.json.Machines;
 import dev.huck.json.Migration;
 import dev.huck.json.Table;
@@ -153,7 +154,9 @@ class JobsTest {
         @Override
         public void sell(long id, String customer, long cents) {
             orders.put(id, new Shop.Order(id, customer, cents));
-            totals.merge(customer, cents, Long::sum);
+            if (CallContext.write().version() >= 2) {
+                totals.merge(customer, cents, Long::sum);
+            }
         }
 
         @Override
