@@ -274,7 +274,7 @@ class DiskStateTest {
     void programWithItsStateInTheHeapRefusesTheDirectory() throws Exception {
         openAndFill("a").close();
         assertContains(
-                "keeps its state on disk",
+                "has no data, because the state was on disk",
                 assertThrows(
                         HuckException.class, () -> Node.open(options("a").build(), TicketCounterMachine::machine)));
     }
