@@ -148,7 +148,7 @@ final class AddedFields {
 
     /**
      * Returns the name of a pending field that has lost its initial value in some object. The node asks after each batch, so a large
-     * state is searched only at every so many calls.
+     * state is not searched on every call.
      */
     Optional<String> filledPendingField() {
         if (!pending.isEmpty() && --callsUntilSearch < 0) {

@@ -174,7 +174,7 @@ public final class StoredTrees implements TreeFactory, Closeable {
         return changedBytes;
     }
 
-    /** Whether the changes are so many that they would soon be written early, which costs more than a commit. */
+    /** Whether the changes are near their memory limit or past it. Writing them early costs more than a commit. */
     public boolean isCommitDue() {
         return hasWrittenEarly || hasChanges(maxChangedBytes.getAsLong() / 2);
     }

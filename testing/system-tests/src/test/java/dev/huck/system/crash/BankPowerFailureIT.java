@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BankPowerFailureIT {
     private static final int ROUNDS = TestScale.of("huck.it.cycles", 1, 3);
 
-    /** The stores commit so often that the log behind them is soon gone, and a commit that a store loses is missed. */
+    /** Frequent commits and no log tail, so that replaying the log can't hide a commit that a store has lost. */
     private static final List<String> OPTIONS = List.of("--snapshot-every", "64kb", "--log-tail", "0");
 
     @TempDir
