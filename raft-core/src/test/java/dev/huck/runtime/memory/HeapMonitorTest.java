@@ -128,6 +128,26 @@ class HeapMonitorTest {
     }
 
     @Test
+    void heapThatFillsFastIsFoundFullWellBeforeItIsExhausted() {
+        heap.alive = 50;
+        while (!isFull()) {
+            heap.alive++;
+            applied++;
+        }
+        assertEquals(71, heap.alive);
+    }
+
+    @Test
+    void heapJustBelowTheLimitIsNotMeasuredForALittleGarbage() {
+        heap.alive = 67;
+        heap.garbage = 10;
+        assertFalse(isFull());
+        heap.garbage = 7;
+        assertFalse(isFull());
+        assertEquals(1, heap.collections);
+    }
+
+    @Test
     void heapIsFullOnceTheNextSnapshotWouldNotFit() {
         FakeReplica service = new FakeReplica("service", cache, 0);
         watch.accounts().add(service);
@@ -345,7 +365,7 @@ class HeapMonitorTest {
         heap.alive = 60;
         heap.garbage = 30;
         assertFalse(isFull());
-        heap.alive = 76;
+        heap.alive = 72;
         assertFalse(isFull());
         assertEquals(1, heap.collections);
         heap.alive = 81;

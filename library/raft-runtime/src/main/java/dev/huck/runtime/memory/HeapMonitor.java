@@ -48,6 +48,8 @@ public final class HeapMonitor {
     private static final int LOW_PERCENT = 55;
     private static final int FULL_PERCENT = 68;
 
+    private static final int GROWTH_PERCENT_BETWEEN_COLLECTIONS = 7;
+
     // A heap that fills fast is found full only above FULL_PERCENT. The writes without flags then still get some room.
     private static final int MIN_EXHAUSTED_PERCENT = 72;
     private static final int MAX_EXHAUSTED_PERCENT = 80;
@@ -212,7 +214,7 @@ public final class HeapMonitor {
         boolean due = full
                 ? since > recheck
                         || (!isExhausted && applied != collectedIndex && isAbove(Math.max(78, exhaustedPercent + 2)))
-                : isAbove(since >= interval ? 75 : 77)
+                : isAbove(measuredPercent() + (since >= interval ? 0 : 2))
                         || (since > Math.max(LOW_CHECK_NANOS, interval) && mayHaveCrossedLow(since));
         if (due) {
             collecting = true;
@@ -220,6 +222,15 @@ public final class HeapMonitor {
             gcThread.execute(this::collect);
         }
         return full;
+    }
+
+    /**
+     * Returns the usage at which a heap that is not full is measured. The young generation is not seen until then, so a heap that
+     * fills fast must be measured early, or it is exhausted when it is found full. One that stays just below the limit is measured later.
+     */
+    private int measuredPercent() {
+        int livePercent = (int) (liveBytes / (heap.max() / 100));
+        return Math.max(FULL_PERCENT + 2, Math.min(livePercent, FULL_PERCENT) + GROWTH_PERCENT_BETWEEN_COLLECTIONS);
     }
 
     /** A heap that is low is measured rarely, because it may stay so for months. */
