@@ -83,7 +83,7 @@ final class HealthEvaluator {
                 NodeProblem down = new NodeProblem(
                         NodeProblem.Kind.DOWN,
                         member.id(),
-                        "Node " + member.id() + " at " + member.address()
+                        "Node " + member.id() + (member.id().equals(member.address()) ? "" : " at " + member.address())
                                 + " does not respond: start it, or check its network.");
                 found.put(down, down);
             }

@@ -9,7 +9,11 @@ import java.util.concurrent.CompletionStage;
  * {@code DataBrowserResource}, at {@code /page/data/} followed by {@link dev.huck.raft.api.Options#programName}.
  *
  * <p>Read with {@link Request#client}, so that users see only what they may read. If a method fails with a
- * {@link dev.huck.raft.api.CommandException}, the page shows the message. No method may block.
+ * {@link dev.huck.raft.api.CommandException}, the page shows the message, which should begin with {@code NOPERM} if the
+ * user lacks a right. No method may block.
+ *
+ * <p>The page repeats its request about every second while the user looks at the result. Views, filters, items and cursors
+ * stand in the address bar, so they must keep their meaning without any state in the browser or the node.
  */
 public interface DataBrowser {
     /**
@@ -17,7 +21,7 @@ public interface DataBrowser {
      *
      * @param id what {@link #list} and {@link #open} receive
      * @param label the name that the user sees
-     * @param filterLabel the label of the field in which the user narrows the list
+     * @param filterLabel the label of the field in which the user narrows the list; empty for no field
      */
     record View(String id, String label, String filterLabel) {}
 

@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -17,6 +19,8 @@ import java.util.concurrent.CompletionStage;
 /** Serves a {@link DataBrowser} to the status page. The requests and responses are private to that page. */
 public final class DataBrowserResource implements Resource {
     private static final JsonFactory JSON = new JsonFactory();
+
+    private static final int MAX_FORM_BYTES = 1 << 20;
 
     private final DataBrowser browser;
 
@@ -31,6 +35,22 @@ public final class DataBrowserResource implements Resource {
      */
     public DataBrowserResource(DataBrowser browser) {
         this.browser = browser;
+    }
+
+    /** The page posts the parameters that do not fit into a URL. The view is always in the URL. */
+    @Override
+    public Set<String> methods() {
+        return Set.of("GET", "POST");
+    }
+
+    @Override
+    public boolean changes(String method) {
+        return false;
+    }
+
+    @Override
+    public int longestBody() {
+        return MAX_FORM_BYTES;
     }
 
     @Override
@@ -50,12 +70,26 @@ public final class DataBrowserResource implements Resource {
         if (view.isEmpty()) {
             return browser.views(request).thenApply(views -> response(json -> writeViews(json, views)));
         }
-        String item = request.query("item").orElse("");
-        String cursor = request.query("cursor").orElse("");
+        Map<String, List<String>> parameters = request.method().equals("POST") ? request.form() : request.query();
+        String item = first(parameters, "item");
+        String cursor = first(parameters, "cursor");
+        String digest = first(parameters, "cell");
         CompletionStage<DataTable> page = item.isEmpty()
-                ? browser.list(request, view, request.query("filter").orElse(""), cursor)
+                ? browser.list(request, view, first(parameters, "filter"), cursor)
                 : browser.open(request, view, item, cursor);
-        return page.thenApply(table -> response(table::write));
+        return page.thenApply(table -> digest.isEmpty() ? table : cell(table, digest, first(parameters, "part")))
+                .thenApply(table -> response(table::write));
+    }
+
+    private static String first(Map<String, List<String>> parameters, String name) {
+        return parameters.getOrDefault(name, List.of("")).get(0);
+    }
+
+    /** A cell is named by its content, because another value may have taken its row since the user saw it. */
+    private static DataTable cell(DataTable table, String digest, String part) {
+        return table.cell(digest)
+                .orElseThrow(() -> new CommandException("ERR this value has changed, or has left its page"))
+                .page(part);
     }
 
     /** Converts a failure, which a {@link CompletionException} wraps, unless it is a fault of the browser. */

@@ -109,6 +109,13 @@ final class ClusterStatusResource implements Resource {
                 }
             }
         }
+        if (!status.members().isEmpty() && !includes(status.members(), status)) {
+            // A node that is being added also knows configurations without itself.
+            boolean wasMember = request.node().pastEvents().stream()
+                    .anyMatch(past -> past.event() instanceof ConfigurationChanged changed
+                            && includes(changed.members(), status));
+            json.writeStringField("outside", wasMember ? "removed" : "unknown");
+        }
         json.writeArrayFieldStart("members");
         for (MemberInfo member : status.members()) {
             writeMember(json, member, request.node(), status);
@@ -144,6 +151,10 @@ final class ClusterStatusResource implements Resource {
         writeGroupEvents(json, request);
         writeProblemEvents(json, request);
         json.writeEndObject();
+    }
+
+    private static boolean includes(List<MemberInfo> members, NodeStatus node) {
+        return members.stream().anyMatch(member -> member.id().equals(node.id()));
     }
 
     private static void writeGroupEvents(JsonGenerator json, Request request) throws IOException {

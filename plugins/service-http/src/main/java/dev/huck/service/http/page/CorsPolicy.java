@@ -36,9 +36,6 @@ final class CorsPolicy {
                     .with("access-control-allow-headers", "authorization")
                     .with("access-control-max-age", "600"));
         }
-        // WWW-Authenticate is omitted, so that the page shows its own login form and the browser shows no dialog.
-        return request.mayWatch()
-                ? Optional.empty()
-                : Optional.of(Response.text(401, "this needs a user who may run INFO, and the password"));
+        return LoginResource.refusal(request);
     }
 }

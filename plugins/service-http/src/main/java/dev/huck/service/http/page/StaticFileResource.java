@@ -34,7 +34,10 @@ final class StaticFileResource implements Resource {
         "/groups.js",
         "/history.js",
         "/charts.js",
+        "/tabs.js",
+        "/confirm.js",
         "/data.js",
+        "/rows.js",
         "/changes.js",
         "/words.js"
     };

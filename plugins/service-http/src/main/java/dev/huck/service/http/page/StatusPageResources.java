@@ -22,6 +22,8 @@ public final class StatusPageResources implements ResourceProvider {
                 "/page/cluster",
                 new ClusterStatusResource(
                         new MemberReportCache(node), new ClusterHealthCache(node::clusterHealth, System::nanoTime)),
+                "/page/login",
+                new LoginResource(),
                 "/page/change",
                 new AdminActionResource());
     }

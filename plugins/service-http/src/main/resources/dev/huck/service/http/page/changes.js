@@ -1,7 +1,8 @@
 // The dialog for administrative actions. The node that served the page forwards each action to the leader.
 
-import { Refused } from './source.js';
-import { byId, element, linkToPage, setText } from './words.js';
+import { askFirst } from './confirm.js';
+import { Refused, source } from './source.js';
+import { byId, element, linkToPage, named, plural, setText } from './words.js';
 
 const CHOICES = {
   transfer: ['Transfer leadership', 'Makes this member the leader. Writes pause briefly.'],
@@ -11,7 +12,6 @@ const CHOICES = {
 };
 
 let cluster = null;
-let source = null;
 
 function isApplicable(change, member) {
   if (!source.mayChange?.has(change)) return false;
@@ -31,11 +31,25 @@ function choiceRow(change, member) {
   return row;
 }
 
+function confirmRemoval(address) {
+  const { id } = cluster.members.find((member) => member.address === address) ?? { id: address };
+  const left = cluster.members.filter((member) => member.address !== address);
+  const down = left.filter((member) => member.isSilent).length;
+  const sentences = [
+    address === cluster.leaderMember?.address ? 'It is the leader, so writes pause until another member leads.' : '',
+    `${plural(left.length, 'member')} will be left${down ? `, of which ${down} ${down === 1 ? 'is' : 'are'} not responding` : ''}.`,
+    left.length < 3 ? 'One failure will then stop the cluster.' : '',
+    'The node can only be added again with an empty directory.',
+  ];
+  return askFirst({ title: `Remove ${named(id)} from the cluster?`, text: sentences.join(' ').trim(), action: 'Remove member' });
+}
+
 async function run(change, member, title) {
   if (!member) {
     byId('address').focus();
     return;
   }
+  if (change === 'remove' && !(await confirmRemoval(member))) return;
   const buttons = [...byId('choices').querySelectorAll('button')];
   buttons.forEach((button) => (button.disabled = true));
   setText(byId('outcome'), `${title} …`);
@@ -66,8 +80,7 @@ export function manage(member) {
   byId('change').showModal();
 }
 
-export function listenToChanges(from) {
-  source = from;
+export function listenToChanges() {
   byId('add').addEventListener('click', () => manage(null));
   byId('address').addEventListener('keydown', (event) => {
     if (event.key === 'Enter') {

@@ -1,5 +1,6 @@
 // Draws the throughput, latency, memory and disk of the chosen node over the last hour.
 
+import { source } from './source.js';
 import { byId, clock, duration, element, linkToPage, rate, setText, size, span } from './words.js';
 
 const HOUR_MILLIS = 3_600_000;
@@ -8,7 +9,6 @@ const MAX_SHOWN_PARTS = 12;
 const WIDTH = 360;
 const HEIGHT = 100;
 
-let source = null;
 let cluster = null;
 let chosen = ''; // the address of the member that the user has chosen; empty for the node that is being polled
 let lastChoices = '';
@@ -134,8 +134,7 @@ export function offerCharts(now) {
   byId('charted').replaceChildren(...cluster.members.map(({ id, address }) => new Option(id, address, false, address === (chosen || cluster.node))));
 }
 
-export function listenToCharts(from) {
-  source = from;
+export function listenToCharts() {
   byId('charted').addEventListener('change', ({ target }) => {
     chosen = target.value === cluster.node ? '' : target.value;
     showCharts(null);

@@ -1,126 +1,256 @@
-// Shows the program's data, such as keys and locks, as tables of text. It reads only when the user asks.
+// The tab Data: shows the program's data, such as keys and locks, as tables of text, and reads the shown page again and again.
 
-import { Refused } from './source.js';
-import { byId, element, setText } from './words.js';
+import { listenToRows, showRows } from './rows.js';
+import { explain, source } from './source.js';
+import { addTab, go } from './tabs.js';
+import { byId, clock, count, setText, span } from './words.js';
 
-let source = null;
-let program = null;
+const PAGE_ROWS = 50;
+const REFRESH_MILLIS = 1000;
+const VIEWS_REFRESH_MILLIS = 3000;
+const LATE_MILLIS = 3000;
+const MAX_QUERY_LENGTH = 3000;
+
+/** The pause after a read is this many times as long as the read, so that an open tab costs the node little. */
+const PAUSE_FACTOR = 10;
+
+/** A search of several requests that has taken longer is repeated only when the user asks. */
+const MAX_REPEATED_SEARCH_MILLIS = 1000;
+
+let path = '';
 let views = [];
-let list = null; // the list that is shown: its query, and the cursors of its pages up to the current one
-let opened = null; // the same for the row that is open
+let viewsTime = 0;
+
+/** The address's parameters: view, filter, item, name, cursor and page, and for a value that was cut, cell and part. */
+let place = {};
+
+/** Ends the reading of the place; null while nothing is being read. */
+let reading = null;
+let readTime = 0; // when the oldest part of the shown page was read; 0 if no page is shown
+let isSearching = false;
+let isIncomplete = false; // whether the shown page lacks the rest of a search
 let nextCursor = '';
-let latestRequest = 0; // A response to an older request is dropped, also after a logout.
 
-const current = () => opened ?? list;
+const sleep = (millis) => new Promise((resolve) => setTimeout(resolve, millis));
+const isForbidden = (problem) => problem.status === 401 || problem.status === 403;
 
-function showTable({ columns, rows, note, next }) {
-  const head = element('tr');
-  head.append(...columns.map((column) => element('th', '', column)));
-  byId('rows').tHead.replaceChildren(...(rows.length ? [head] : []));
-  byId('rows').tBodies[0].replaceChildren(...rows.map((row) => tableRow(row, columns)));
+function request({ view = '', filter = '', item = '', cursor = '', cell = '', part = '' }, signal) {
+  const query = new URLSearchParams({ view, filter, item, cursor, cell, part });
+  if (String(query).length <= MAX_QUERY_LENGTH) return source.json(`${path}?${query}`, { signal });
+  return source.json(`${path}?${new URLSearchParams({ view })}`, { method: 'POST', body: query, signal });
+}
+
+/** Changes the options in place, because an open list would close. A view that has vanished stays while it is shown. */
+function showViews() {
+  const all = !place.view || views.some((view) => view.id === place.view) ? views : [...views, { ...views[0], id: place.view, label: place.view }];
+  const { options } = byId('view');
+  options.length = all.length;
+  all.forEach(({ id, label }, i) => {
+    if (options[i].value !== id) options[i].value = id;
+    setText(options[i], label);
+  });
+  if (byId('view').value !== place.view) byId('view').value = place.view;
+  const filterLabel = all.find((view) => view.id === place.view)?.filterLabel ?? '';
+  setText(byId('filter-label'), filterLabel);
+  byId('narrow').hidden = byId('find').hidden = !filterLabel;
+  byId('search').hidden = !all.length;
+}
+
+async function readViews(signal) {
+  if (Date.now() - viewsTime < VIEWS_REFRESH_MILLIS) return;
+  ({ views } = await request({}, signal));
+  viewsTime = Date.now();
+  showViews();
+}
+
+/** Returns the first view that the user may read, or else the first one, which then says why. */
+async function startView(signal) {
+  for (const { id } of views.length > 1 ? views : []) {
+    if (await request({ view: id }, signal).then(() => true, (problem) => !isForbidden(problem))) return id;
+  }
+  return views[0]?.id;
+}
+
+function showPage({ columns, rows, note, next }) {
+  showRows(columns, rows);
+  byId('rows').ariaBusy = null;
   setText(byId('note'), note);
-  setText(byId('item'), opened?.name ?? '');
-  byId('back').hidden = !opened;
-  const page = current()?.cursors.length ?? 1;
+  const page = Number(place.page) || 1;
   nextCursor = next;
-  setText(byId('page'), `Page ${page}`);
+  setText(byId('page'), `Page ${count(page)}`);
+  setText(byId('previous'), page === 1 || history.state?.previous ? 'Previous' : 'First page');
   byId('previous').disabled = page === 1;
   byId('next').disabled = !next;
   byId('paging').hidden = page === 1 && !next;
 }
 
-const showMessage = (note) => showTable({ columns: [], rows: [], note, next: '' });
-
-function openItem(item, name) {
-  opened = { query: { view: list.query.view, item }, cursors: [''], name };
-  read().then(() => byId('back').focus());
+function clearPage() {
+  readTime = 0;
+  showPage({ columns: [], rows: [], note: '', next: '' });
 }
 
-function openDirectory(filter) {
-  opened = null;
-  byId('filter').value = filter;
-  list = { query: { view: list.query.view, filter }, cursors: [''] };
-  read().then(() => byId('rows').querySelector('button')?.focus());
+function showAge() {
+  const age = Date.now() - readTime;
+  const isLive = Boolean(reading) && age < LATE_MILLIS && !byId('unread').textContent;
+  const asOf = `${isIncomplete ? 'The search is incomplete. ' : ''}As of ${clock.format(readTime)}, ${span(age)} ago.`;
+  if (!isSearching) setText(byId('age'), !readTime ? (reading && !byId('unread').textContent ? 'Reading …' : '') : isLive ? 'Live' : asOf);
+  byId('age').className = readTime && !isLive && !isSearching ? 'late' : '';
+  byId('rows').classList.toggle('late', Boolean(byId('unread').textContent));
+  byId('progress').hidden = !isSearching;
+  byId('pause').hidden = Boolean(reading) && !readTime;
+  setText(byId('pause'), isSearching ? 'Stop' : reading ? 'Pause' : 'Read again');
 }
 
-function tableRow({ item, filter, cells }, columns) {
-  const row = element('tr');
-  row.append(...cells.map((cell) => element('td', cell.length > 40 ? 'long' : '', cell)));
-  columns.forEach((column, i) => (row.cells[i].dataset.label = column));
-  if (item || filter) {
-    const name = cells[0] || '(empty name)';
-    const button = element('button', '', name);
-    button.addEventListener('click', () => (filter ? openDirectory(filter) : openItem(item, name)));
-    row.firstChild.replaceChildren(button);
+function showProgress(examined, total) {
+  isSearching = isIncomplete = true;
+  // Earlier pages have examined an unknown number of rows.
+  const isKnown = total > 0 && !place.cursor;
+  if (isKnown) byId('progress').value = Math.min(1, examined / total);
+  else byId('progress').removeAttribute('value');
+  setText(byId('age'), `Searching${examined ? `: ${count(isKnown ? Math.min(examined, total) : examined)}${isKnown ? ` of ${count(total)}` : ''} examined` : ' …'}`);
+  showAge();
+}
+
+/** Reads and shows a page, which takes several requests while a search goes on. Returns whether it took several. */
+async function readPage(signal, showsProgress) {
+  const time = Date.now();
+  const rows = [];
+  let cursor = place.cursor ?? '';
+  let examined = 0;
+  for (let requests = 1; ; requests++) {
+    const table = await request({ ...place, cursor }, signal);
+    signal.throwIfAborted();
+    rows.push(...table.rows.map((row) => ({ ...row, cursor })));
+    examined += table.examined ?? 0;
+    const goesOn = Boolean(table.next) && (table.examined === undefined ? !rows.length : rows.length < PAGE_ROWS);
+    if (!goesOn || showsProgress) {
+      readTime = time;
+      setText(byId('unread'), '');
+      showPage({ ...table, rows, note: table.note || (rows.length || goesOn ? '' : place.cursor ? 'Nothing more was found.' : 'Nothing was found.') });
+    }
+    if (!goesOn) {
+      isIncomplete = false;
+      return requests > 1;
+    }
+    if (showsProgress) showProgress(examined, table.total);
+    cursor = table.next;
   }
-  return row;
 }
 
-async function request(query, show) {
-  const number = ++latestRequest;
+function stop() {
+  reading?.abort();
+  reading = null;
+  isSearching = false;
+  showAge();
+}
+
+/** Reads the place until stop() is called. After a failure, the last page stays, with its age and the reason. */
+async function follow() {
+  stop();
+  reading = new AbortController();
+  const { signal } = reading;
+  for (let isFirst = true; !signal.aborted; isFirst = false) {
+    let pause = REFRESH_MILLIS;
+    try {
+      if (!place.view) {
+        await readViews(signal);
+        const view = await startView(signal);
+        if (view && !signal.aborted) return go('data', { ...place, view }, { replace: true });
+      } else {
+        readViews(signal).catch(() => {}); // The page's own request shows the reason.
+        const start = performance.now();
+        const isSearch = await readPage(signal, isFirst || !readTime);
+        const millis = performance.now() - start;
+        if (isSearch && millis > MAX_REPEATED_SEARCH_MILLIS) return stop();
+        if (!isFirst) pause = Math.max(pause, PAUSE_FACTOR * Math.min(millis, LATE_MILLIS));
+      }
+    } catch (problem) {
+      if (signal.aborted) return;
+      setText(byId('unread'), explain(problem));
+      if (isForbidden(problem) || !readTime) clearPage();
+      if (isForbidden(problem)) return stop(); // Each repetition would be one more entry of ACL LOG.
+    }
+    isSearching = false;
+    showAge();
+    do await sleep(pause);
+    while (document.hidden && !signal.aborted);
+  }
+}
+
+function show(params) {
+  place = Object.fromEntries(params);
+  byId('filter').value = place.filter ?? '';
+  const isOpened = Boolean(place.item || place.cell);
+  byId('back').hidden = !isOpened;
+  setText(byId('item'), isOpened ? (place.name ?? '') : '');
+  setText(byId('unread'), '');
+  setText(byId('note'), '');
   byId('rows').ariaBusy = 'true';
-  try {
-    const response = await source.data(program, query);
-    if (number === latestRequest) show(response);
-  } catch (problem) {
-    if (number === latestRequest) showMessage(problem instanceof Refused ? problem.message : `${location.host} is not responding.`);
-  }
-  if (number === latestRequest) byId('rows').ariaBusy = null;
+  readTime = 0;
+  isIncomplete = false;
+  showViews();
+  follow();
 }
 
-function read() {
-  const { query, cursors } = current();
-  return request({ ...query, cursor: cursors.at(-1) }, (table) => showTable({ ...table, note: table.note || (table.rows.length ? '' : 'Nothing was found.') }));
+/** Opens a row or a cell, and remembers where the button Back leads. */
+function descend(params) {
+  go('data', { view: place.view, filter: place.filter, ...params }, { state: { parent: { place, state: history.state } } });
+  byId('back').focus();
 }
 
-/** Reads the choice of lists again, because databases come and go, and then the first page of the chosen list. */
-function search() {
-  opened = null;
-  return request({}, (response) => {
-    byId('tabs').hidden = !response;
-    if (!response) return;
-    views = response.views;
-    const view = views.find((each) => each.id === byId('view').value) ?? views[0];
-    byId('view').replaceChildren(...views.map((each) => new Option(each.label, each.id, false, each === view)));
-    setText(byId('filter-label'), view.filterLabel);
-    list = { query: { view: view.id, filter: byId('filter').value }, cursors: [''] };
-    if (location.hash === '#data') read();
-  });
+/** A link that was pasted has no history, so Back then leads to the first page of what contains the place. */
+function ascend() {
+  const { view, filter, item, cell } = place;
+  const parent = history.state?.parent ?? { place: { view, filter, item: cell && item } };
+  go('data', parent.place, { state: parent.state });
 }
 
-/** Shows the tab for the data if the program has any. */
-export async function offerData(name) {
-  if (!name || name === program) return;
-  program = name;
-  await search();
-  if (program && byId('note').textContent) byId('tabs').hidden = false; // The tab says why reading has failed.
+function turnPage(isForward) {
+  if (byId('rows').ariaBusy) return;
+  const key = place.cell ? 'part' : 'cursor';
+  const here = { cursor: place[key], page: Number(place.page) || 1 };
+  const previous = history.state?.previous ?? [];
+  const { cursor, page } = isForward ? { cursor: nextCursor, page: here.page + 1 } : (previous.at(-1) ?? {});
+  const rest = isForward ? [...previous, here] : previous.slice(0, -1);
+  go('data', { ...place, [key]: cursor, page: page > 1 && page }, { state: { ...history.state, previous: rest.length ? rest : null } });
 }
 
-/** Removes all that the previous user has read. */
-export function forgetData() {
-  latestRequest++;
-  program = list = opened = null;
-  byId('tabs').hidden = true;
-  byId('filter').value = '';
-  byId('view').replaceChildren();
-  showMessage('');
-}
+addTab({
+  id: 'data',
+  title: 'Data',
+  async isOffered(program) {
+    path = `/page/data/${encodeURIComponent(program || '-')}`;
+    // The node answers this method at once, also without a leader, and to any user.
+    const response = await source.fetch(path, { method: 'OPTIONS' });
+    return response.status !== 404;
+  },
+  show,
+  hide: stop,
+  forget() {
+    place = {};
+    views = [];
+    viewsTime = 0;
+    byId('filter').value = '';
+    ['item', 'unread'].forEach((id) => setText(byId(id), ''));
+    showViews();
+    clearPage();
+  },
+});
 
-export function listenToData(from) {
-  source = from;
-  const onClick = (id, change) =>
-    byId(id).addEventListener('click', () => {
-      if (byId('rows').ariaBusy) return;
-      change();
-      read();
-    });
-  onClick('next', () => current().cursors.push(nextCursor));
-  onClick('previous', () => current().cursors.pop());
-  onClick('back', () => (opened = null));
-  byId('view').addEventListener('change', search);
-  byId('search').addEventListener('submit', (event) => {
-    event.preventDefault();
-    search();
-  });
-  addEventListener('hashchange', () => location.hash === '#data' && program && search());
-}
+listenToRows(
+  ({ item, filter, cells }) => (filter ? go('data', { view: place.view, filter }) : descend({ item, name: cells[0] || '(empty name)' })),
+  ({ cursor, digests, cells }, i, column) => descend({ item: place.item, cursor, cell: digests[i], name: [place.name, i ? `${column} of ${cells[0]}` : column].filter(Boolean).join(': ') }),
+);
+byId('next').addEventListener('click', () => turnPage(true));
+byId('previous').addEventListener('click', () => turnPage(false));
+byId('back').addEventListener('click', ascend);
+byId('pause').addEventListener('click', () => (reading ? stop() : follow()));
+byId('view').addEventListener('change', ({ target }) => go('data', { view: target.value }));
+byId('search').addEventListener('submit', (event) => {
+  event.preventDefault();
+  const filter = byId('filter').value;
+  // A search for the same text only reads again, so an opened row stays open.
+  if (filter === (place.filter ?? '')) follow();
+  else go('data', { view: place.view, filter });
+});
+setInterval(showAge, 500);

@@ -1,7 +1,7 @@
 // Shows a row for each group and a column for each node, and the progress of moves. A cluster with one group has no table.
 
 import { isUnavailable } from './problems.js';
-import { byId, count, element, listOf, plural, setText, size } from './words.js';
+import { byId, count, element, listOf, named, plural, setText, size } from './words.js';
 
 /** The most moves that were left since the current rebalancing or draining began. */
 let plannedMoves = 0;
@@ -57,7 +57,7 @@ function showMoves(cluster) {
   plannedMoves = left ? Math.max(plannedMoves, left) : 0;
   const has = (id) => cluster.groups.some((group) => group.nodes.includes(id) || group.voters.includes(id));
   const draining = cluster.members.filter((member) => cluster.drained.includes(member.id) && has(member.id));
-  const work = draining.length ? `Draining ${listOf(draining.map((member) => member.id))}` : cluster.rebalancing ? 'Rebalancing' : 'Moving replicas';
+  const work = draining.length ? `Draining ${listOf(draining.map((member) => named(member.id)))}` : cluster.rebalancing ? 'Rebalancing' : 'Moving replicas';
   byId('moves').hidden = !left && !draining.length;
   setText(byId('moves').firstElementChild, `${work}: ${left ? `${plural(left, 'move')} left` : 'no move is possible'}`);
   byId('moves').lastElementChild.value = plannedMoves ? 1 - left / plannedMoves : 0;
@@ -73,7 +73,7 @@ function showZones(row, members) {
 }
 
 export function showGroups(cluster, shortName) {
-  byId('groups').hidden = !cluster.groups || !cluster.health;
+  byId('groups').hidden = !cluster.groups || !cluster.health || Boolean(cluster.outside);
   if (byId('groups').hidden) return;
   // The cluster's record adds a group's kind and the nodes that it is moving to. The default group has no record.
   const records = new Map(cluster.groups.map((group) => [group.name, group]));

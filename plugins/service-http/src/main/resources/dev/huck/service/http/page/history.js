@@ -1,5 +1,6 @@
 // Shows the leader history and the recent events of the node that is being polled.
 
+import { source } from './source.js';
 import { byId, clock, element, plural, setText, span } from './words.js';
 
 const MAX_TIMELINE_MILLIS = 10 * 60_000;
@@ -93,7 +94,7 @@ export function showHistory(cluster, events) {
   showEvents(events);
 }
 
-export function listenToHistory(source) {
+export function listenToHistory() {
   byId('more').addEventListener('click', () => {
     showAll = !showAll;
     showEvents(source.events);

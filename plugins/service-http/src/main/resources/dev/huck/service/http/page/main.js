@@ -2,33 +2,35 @@
 
 import { listenToChanges, manage, showChanges } from './changes.js';
 import { listenToCharts, offerCharts, showCharts } from './charts.js';
-import { forgetData, listenToData, offerData } from './data.js';
+import './data.js';
 import { showGroups } from './groups.js';
 import { listenToHistory, showHistory } from './history.js';
 import { showMembers } from './members.js';
 import { showProblems, showStandby } from './problems.js';
 import { showRing } from './ring.js';
-import { Denied, Refused, Source } from './source.js';
-import { metricsOf, showSummary, mergeReports } from './summary.js';
-import { byId, clock, setText, shortener } from './words.js';
+import { Denied, Refused, source } from './source.js';
+import { headline, metricsOf, showHeadline, showSummary, mergeReports } from './summary.js';
+import { enableTabs, forgetTabs, go, isOnHomeTab, offerTabs } from './tabs.js';
+import { byId, clock, linkToPage, named, setText, shortener } from './words.js';
 
 const POLL_INTERVAL_MILLIS = 500;
 const ELECTION_POLL_INTERVAL_MILLIS = 100;
 const HISTORY_POLL_INTERVAL_MILLIS = 5000;
 
-const source = new Source();
 let timer = 0;
+let polls = 0; // Only the latest poll shows its result, so that none appears after a logout.
 let lastResponseTime = 0;
 let lastHistoryTime = 0;
-let nameAt = (address) => address;
+let lastNotice = '';
+let cluster = null;
 
 function show(state) {
-  const cluster = mergeReports(state);
+  cluster = mergeReports(state);
   const shortName = shortener(state.members);
   const metrics = metricsOf(cluster);
   showSummary(cluster, metrics);
   showProblems(cluster);
-  byId('cluster').classList.toggle('no-members', !state.members.length);
+  byId('cluster').classList.toggle('no-members', !state.members.length || Boolean(state.outside));
   byId('cluster').classList.toggle('with-groups', Boolean(state.groups));
   showRing(cluster, shortName);
   showChanges(cluster);
@@ -36,7 +38,6 @@ function show(state) {
   showGroups(cluster, shortName);
   offerCharts(cluster);
   showHistory(cluster, source.events);
-  nameAt = cluster.nameAt;
   return cluster.leaderMember ? POLL_INTERVAL_MILLIS : ELECTION_POLL_INTERVAL_MILLIS;
 }
 
@@ -45,82 +46,106 @@ async function pollHistory() {
   lastHistoryTime = Date.now();
   const history = await source.history().catch(() => null);
   byId('hour').hidden = !history;
-  if (!history) return;
+  if (!history || !byId('login').hidden) return;
   const { program, version, huck_version: huck } = history;
   setText(byId('program'), program ? (version === huck ? `Huck ${program}` : program) : 'Huck');
   setText(byId('version'), version === huck ? version : `${version} on Huck ${huck}`);
   showCharts(history);
-  if (program === 'clone') source.standby().then(showStandby, () => showStandby(null));
-  await offerData(program);
-  if (byId('login').hidden) reveal('cluster');
+  if (program === 'clone') source.json('/page/standby').then(showStandby, () => showStandby(null));
+  offerTabs(program);
 }
 
-function reveal(part) {
-  const isData = part === 'cluster' && location.hash === '#data' && !byId('tabs').hidden;
-  byId('cluster').hidden = part !== 'cluster' || isData;
-  byId('data').hidden = !isData;
-  byId('login').hidden = part !== 'login';
-  [...byId('tabs').children].forEach((tab, i) => (tab.ariaCurrent = i === Number(isData) ? 'page' : null));
-}
-
-function notice(text) {
+/** Shows a warning above every tab, with links to the pages of some members. An unchanged link keeps the focus. */
+function notice(text, members = []) {
+  const key = JSON.stringify([text, members.map((member) => member.address)]);
+  if (key === lastNotice) return;
+  lastNotice = key;
+  const links = members.flatMap(({ address, id }, i) => [i ? ', or ' : ' You can ', linkToPage(address, named(id))]);
   byId('notice').hidden = !text;
-  setText(byId('notice'), text);
-  byId('cluster').classList.toggle('old', Boolean(text) && !source.isAnswered);
+  byId('notice').replaceChildren(text, ...links, links.length ? '.' : '');
+}
+
+function noticeOfAnswer() {
+  const polled = cluster.members.filter((member) => member.address === cluster.node);
+  const [type, title, detail] = headline(cluster);
+  if (!source.isHome) notice(`${location.host} is not responding. Showing the status from ${named(cluster.nameAt(cluster.node))}.`, polled);
+  else if (cluster.outside) notice('This node is not a member, so it does not know the cluster’s state.', cluster.members);
+  else notice(type === 'bad' && !isOnHomeTab() ? `${title}. ${detail}` : '');
+}
+
+function noticeOfFailure(problem) {
+  if (problem instanceof Refused) return notice(`The node refuses this page: ${problem.message}`);
+  if (!cluster || !byId('login').hidden) return notice(`${location.host} is not responding.`);
+  const asOf = `Showing the status as of ${clock.format(lastResponseTime)}.`;
+  const others = cluster.members.filter((member) => member.address !== cluster.node);
+  if (source.isAtMemberAddress || !others.length) return notice(`No member is responding. ${asOf}`);
+  return notice(`${location.host} is not responding. The other members may be running, but they can’t be read from a page at this address. ${asOf}`, others);
 }
 
 async function poll() {
   clearTimeout(timer);
+  const number = ++polls;
   let pause = POLL_INTERVAL_MILLIS;
+  const { state, problem } = await source.ask().then((state) => ({ state }), (problem) => ({ problem }));
+  if (number !== polls) return;
+  if (problem instanceof Denied) return askForPassword(problem.message);
+  source.isAnswered = !problem;
+  byId('cluster').classList.toggle('old', Boolean(problem));
   try {
-    const state = await source.ask();
-    source.isAnswered = true;
-    lastResponseTime = Date.now();
-    reveal('cluster');
-    pause = show(state);
-    pollHistory();
-    setText(byId('source'), `reported by ${nameAt(state.node)}`);
-    notice(source.isHome ? '' : `${location.host} is not responding. Showing the status from ${nameAt(state.node)}.`);
-    byId('leave').hidden = !source.authorization;
-  } catch (problem) {
-    if (problem instanceof Denied) {
-      askForPassword(problem.message.trim());
-      return;
+    if (problem) {
+      showHeadline(['risk', 'The cluster’s state is unknown', 'What this page shows below is out of date.']);
+      noticeOfFailure(problem);
+    } else {
+      lastResponseTime = Date.now();
+      byId('login').hidden = true;
+      byId('leave').hidden = !source.authorization;
+      enableTabs();
+      pause = show(state);
+      pollHistory();
+      setText(byId('source'), `reported by ${named(cluster.nameAt(state.node))}`);
+      noticeOfAnswer();
     }
-    source.isAnswered = false;
-    if (problem instanceof Refused) notice(`The node refuses this page: ${problem.message}`);
-    else notice(lastResponseTime ? `No member is responding. Showing the status as of ${clock.format(lastResponseTime)}.` : `${location.host} is not responding.`);
+  } finally {
+    if (!document.hidden) timer = setTimeout(poll, pause);
   }
-  if (!document.hidden) timer = setTimeout(poll, pause);
 }
 
 function askForPassword(refusal) {
+  clearTimeout(timer);
+  polls++;
   source.logout();
-  forgetData();
+  forgetTabs();
   lastHistoryTime = 0;
-  reveal('login');
+  document.querySelectorAll('dialog').forEach((dialog) => dialog.close());
+  document.title = 'Huck';
   notice('');
   setText(byId('source'), location.host);
-  setText(byId('refused'), refusal && `Login refused: ${refusal}`);
+  const reason = refusal.startsWith('WRONGPASS') ? 'the user name or the password is wrong, or the user is disabled.' : refusal.replace(/^(NOPERM|ERR) /, '');
+  setText(byId('refused'), reason && `Login refused: ${reason}`);
   byId('leave').hidden = true;
+  if (!byId('login').hidden && !refusal) return; // The user may be typing.
+  byId('login').hidden = false;
   byId(refusal ? 'password' : 'user').focus();
 }
 
-byId('login').addEventListener('submit', (event) => {
+byId('login').addEventListener('submit', async (event) => {
   event.preventDefault();
+  clearTimeout(timer);
+  const number = ++polls;
   source.login(byId('user').value, byId('password').value);
   byId('password').value = '';
-  poll();
+  setText(byId('refused'), '');
+  const refusal = await source.loginRefusal();
+  if (number !== polls) return;
+  if (refusal) askForPassword(refusal);
+  else poll();
 });
 byId('leave').addEventListener('click', () => {
-  source.logout();
-  forgetData();
-  poll();
+  askForPassword('');
+  go('cluster', {}, { replace: true }); // The address may name the user's keys.
 });
-document.addEventListener('visibilitychange', () => document.hidden || poll());
-addEventListener('hashchange', () => byId('login').hidden && reveal('cluster'));
-listenToData(source);
-listenToChanges(source);
-listenToCharts(source);
-listenToHistory(source);
+document.addEventListener('visibilitychange', () => document.hidden || !byId('login').hidden || poll());
+listenToChanges();
+listenToCharts();
+listenToHistory();
 poll();

@@ -1,6 +1,6 @@
 // Lists what is wrong, the worst first: unavailable groups, endangered groups, and the problems that the cluster reports of its nodes.
 
-import { byId, element, listOf, setText, span } from './words.js';
+import { byId, element, listOf, named, setText, span } from './words.js';
 
 /** The alert on the lag of a standby has the same limit. */
 const MAX_LAG_MILLIS = 30_000;
@@ -12,8 +12,8 @@ export const isEndangered = (group) => group.problems.length > 0 && !isUnavailab
 /** Names the voters that some of the groups lack. */
 function missingVoters(cluster, groups) {
   const missing = cluster.members.filter(({ id }) => groups.some((group) => group.voters.includes(id) && !group.healthy.includes(id)));
-  const down = missing.filter((member) => member.isSilent).map((member) => member.id);
-  const unready = missing.filter((member) => !member.isSilent).map((member) => member.id);
+  const down = missing.filter((member) => member.isSilent).map((member) => named(member.id));
+  const unready = missing.filter((member) => !member.isSilent).map((member) => named(member.id));
   if (down.length) return ` Bring back ${listOf(down)}.`;
   return unready.length ? ` Waiting for ${listOf(unready)}.` : '';
 }
@@ -26,9 +26,9 @@ function groupProblems(cluster) {
   const zones = new Set(cluster.members.map((member) => member.zone).filter(Boolean));
   const spread = zones.size < 3 ? ' Three zones are needed.' : all.length > 1 ? ' RAFT GROUP REBALANCE spreads the replicas.' : '';
   const kinds = [
-    ['bad', all.filter(isUnavailable), (groups) => `Unavailable: ${names(groups)}.${missingVoters(cluster, groups)}`],
+    ['bad', all.filter(isUnavailable), (groups) => `${all.length === 1 ? 'The cluster is unavailable' : `Unavailable: ${names(groups)}`}.${missingVoters(cluster, groups)}`],
     ['risk', short.filter((group) => group.at_quorum), (groups) => `One more failure would stop ${names(groups)}.${missingVoters(cluster, groups)}`],
-    ['risk', short.filter((group) => !group.at_quorum), (groups) => `Short of replicas: ${names(groups)}.${missingVoters(cluster, groups)}`],
+    ['risk', short.filter((group) => !group.at_quorum), (groups) => `${all.length === 1 ? 'The cluster is short of replicas' : `Short of replicas: ${names(groups)}`}.${missingVoters(cluster, groups)}`],
     ['risk', endangeredBy('not_spread'), (groups) => `The loss of one zone would stop ${names(groups)}.${spread}`],
     ['risk', all.filter((group) => group.at_quorum && !group.problems.length), (groups) => `One failure would stop ${names(groups)}. Three voters survive a failure.`],
   ];
@@ -46,7 +46,7 @@ function backupAge(cluster) {
   const writers = cluster.present.filter((member) => member.backup_interval_seconds);
   if (!writers.length) return cluster.present.every((member) => 'term' in member) ? 'No backups are scheduled.' : '';
   const ages = writers.map((member) => member.backup_age_seconds ?? 0);
-  const without = writers.filter((member, i) => ages[i] < 0).map((member) => member.id);
+  const without = writers.filter((member, i) => ages[i] < 0).map((member) => named(member.id));
   return without.length ? `No backup has been written yet by ${listOf(without)}.` : `The last backup is ${span(1000 * Math.max(...ages))} old.`;
 }
 
@@ -56,11 +56,11 @@ function versionInUse(versions) {
   const { in_use: inUse, supported, held_by: heldBy, behind } = versions;
   if (!heldBy.length) return inUse > 1 ? `Version ${inUse} of the commands is in use.` : '';
   const next = behind ? ' RAFT VERSION RAISE completes the upgrade once all nodes run the new program.' : '';
-  return `Version ${inUse} of the commands is in use, and held by ${listOf(heldBy)}. All nodes support version ${supported}.${next}`;
+  return `Version ${inUse} of the commands is in use, and held by ${listOf(heldBy.map(named))}. All nodes support version ${supported}.${next}`;
 }
 
 export function showProblems(cluster) {
-  const problems = [...groupProblems(cluster), ...nodeProblems(cluster)];
+  const problems = cluster.outside ? [] : [...groupProblems(cluster), ...nodeProblems(cluster)];
   const list = byId('problems');
   while (list.children.length > problems.length) list.lastChild.remove();
   problems.forEach(([type, text], i) => {

@@ -50,7 +50,8 @@ let last = '';
 
 export function showRing(cluster, shortName) {
   const { members, leaderMember, candidates } = cluster;
-  const kind = (member) => (member.isSilent ? 'silent' : member === leaderMember ? 'leader' : member.role);
+  // A member may call itself the leader before the cluster's health does, or after that.
+  const kind = (member) => (member.isSilent ? 'silent' : member === leaderMember ? 'leader' : member.role === 'leader' ? 'follower' : member.role);
   const renderKey = JSON.stringify([
     members.map((member) => [member.address, member.zone, kind(member), member.term]),
     Boolean(cluster.groups),

@@ -9,15 +9,42 @@ const DATA_TIMEOUT_MILLIS = 30_000;
 export class Denied extends Error {}
 
 /** The node has refused a request, so an administrative action was definitely not performed. */
-export class Refused extends Error {}
+export class Refused extends Error {
+  constructor(reason, status) {
+    super(reason);
+    this.status = status;
+  }
+}
+
+/** Returns a sentence that tells the user why a request has failed. */
+export function explain(problem) {
+  return problem instanceof Refused ? problem.message : `${location.host} is not responding.`;
+}
+
+/** A proxy's error page is no reason that a user could read. */
+async function refusalOf(response) {
+  const type = response.headers.get('content-type') ?? '';
+  const text = type.includes('html') ? '' : (await response.text()).trim();
+  const reason = type.includes('problem+json') ? JSON.parse(text).detail : text;
+  return new Refused(reason || `${location.host} has answered with the status ${response.status}.`, response.status);
+}
 
 /** The URL of the node that served the page, with a proxy's path prefix and without a final slash. */
 const HOME = new URL('..', import.meta.url).href.slice(0, -1);
 
-export class Source {
+/** The login lasts as long as the browser's tab. A browser that blocks the storage only forgets the login at a reload. */
+function withStorage(action) {
+  try {
+    return action(sessionStorage, `huck login ${HOME}`);
+  } catch {
+    return null;
+  }
+}
+
+class Source {
   home = HOME;
   at = HOME;
-  authorization = null;
+  authorization = withStorage((storage, key) => storage.getItem(key));
   mayChange = null; // the actions that the user may perform; known after the first response
   members = [];
   events = []; // those of the node and those of the cluster, which are numbered separately
@@ -27,9 +54,21 @@ export class Source {
     const both = new TextEncoder().encode(`${user || 'default'}:${password}`);
     this.authorization = `Basic ${btoa(String.fromCharCode(...both))}`;
     this.mayChange = null;
+    withStorage((storage, key) => storage.setItem(key, this.authorization));
+  }
+
+  /** Returns why the node that served the page refuses the login; empty if it accepts the login or does not respond. */
+  async loginRefusal() {
+    try {
+      await this.json('/page/login');
+    } catch (problem) {
+      if (problem.status < 500) return problem.message;
+    }
+    return '';
   }
 
   logout() {
+    withStorage((storage, key) => storage.removeItem(key));
     this.authorization = null;
     this.mayChange = null;
     this.events = [];
@@ -37,6 +76,11 @@ export class Source {
 
   get isHome() {
     return this.at === this.home;
+  }
+
+  /** Whether the page was opened at a member's own address. The other members refuse a page at any other address. */
+  get isAtMemberAddress() {
+    return this.members.some((address) => URL.parse(originOf(address))?.origin === location.origin);
   }
 
   /** Returns the cluster's status from the first member that responds. */
@@ -62,12 +106,14 @@ export class Source {
     const last = (field) => (isSameNode && this.events.findLast((event) => event[field])?.[field]) || 0;
     const after = last('number');
     const cursors = `&group_after=${last('group_number')}&problem_after=${last('problem_number')}`;
+    const { authorization } = this;
     const rights = this.mayChange === null && origin === this.home ? '&rights' : '';
     const response = await this.#fetch(`${origin}/page/cluster?after=${after}${cursors}${rights}`, POLL_TIMEOUT_MILLIS);
-    if (response.status === 401) throw new Denied(this.authorization ? await response.text() : '');
-    if (response.status === 403 || response.status === 421) throw new Refused((await response.text()).trim());
+    if (response.status === 401) throw new Denied(this.authorization ? (await refusalOf(response)).message : '');
+    if (response.status === 403 || response.status === 421) throw await refusalOf(response);
     if (!response.ok) throw new Error(response.statusText);
     const state = await response.json();
+    if (authorization !== this.authorization) return state; // The rights and the events are those of the previous user.
     this.at = origin;
     if (state.may) this.mayChange = new Set(state.may.map((each) => each.change));
     if (!isSameNode || state.newest < after) this.events = [];
@@ -94,23 +140,21 @@ export class Source {
 
   /** Returns the program's name and the last hour's metrics, by default from the node that is being polled. */
   async history(address) {
-    return this.#json(`${address ? originOf(address) : this.at}/page/history`, POLL_TIMEOUT_MILLIS);
+    return this.#json(await this.#fetch(`${address ? originOf(address) : this.at}/page/history`, POLL_TIMEOUT_MILLIS));
   }
 
-  /** Returns the clone's lag as a standby, and whether it is fenced. */
-  async standby() {
-    return this.#json(`${this.home}/page/standby`, POLL_TIMEOUT_MILLIS);
+  /** Sends a request with the user's login to the node that served the page. Rejects only if no response arrives. */
+  fetch(path, { timeoutMillis = DATA_TIMEOUT_MILLIS, ...options } = {}) {
+    return this.#fetch(`${this.home}${path}`, timeoutMillis, options);
   }
 
-  /** Returns a page of the program's data from the node that served the page; null if the program shows no data. */
-  async data(program, query) {
-    return this.#json(`${this.home}/page/data/${encodeURIComponent(program)}?${new URLSearchParams(query)}`, DATA_TIMEOUT_MILLIS);
+  /** Like fetch(), but returns the parsed body, and throws the node's reason if the node refuses. */
+  async json(path, options) {
+    return this.#json(await this.fetch(path, options));
   }
 
-  async #json(url, timeoutMillis) {
-    const response = await this.#fetch(url, timeoutMillis);
-    if (response.status === 404) return null;
-    if (!response.ok) throw new Refused((await response.text()).trim() || response.statusText);
+  async #json(response) {
+    if (!response.ok) throw await refusalOf(response);
     return response.json();
   }
 
@@ -120,14 +164,20 @@ export class Source {
       method: 'POST',
       body: new URLSearchParams({ change, member }),
     });
-    const text = (await response.text()).trim();
-    if (response.status === 500 || response.status === 502 || response.status === 504) throw new Error(text);
-    if (!response.ok) throw new Refused(text || response.statusText);
+    if (response.ok) return;
+    const refusal = await refusalOf(response);
+    throw [500, 502, 504].includes(response.status) ? new Error(refusal.message) : refusal;
   }
 
-  #fetch(url, timeoutMillis, more = {}) {
-    // Omitting the browser's credentials keeps the browser from showing its own password dialog.
-    const headers = this.authorization ? { authorization: this.authorization } : {};
-    return fetch(url, { credentials: 'omit', cache: 'no-store', signal: AbortSignal.timeout(timeoutMillis), headers, ...more });
+  #fetch(url, timeoutMillis, { headers, signal, ...more } = {}) {
+    return fetch(url, {
+      credentials: 'omit', // This keeps the browser from showing its own password dialog.
+      cache: 'no-store',
+      signal: AbortSignal.any([AbortSignal.timeout(timeoutMillis), ...(signal ? [signal] : [])]),
+      headers: { ...(this.authorization && { authorization: this.authorization }), ...headers },
+      ...more,
+    });
   }
 }
+
+export const source = new Source();

@@ -1,7 +1,7 @@
 // Shows the headline with the cluster's state, and its throughput and latency.
 
 import { isEndangered, isUnavailable } from './problems.js';
-import { byId, count, duration, element, listOf, naturalOrder, plural, rate, setText, snapshotProgress } from './words.js';
+import { byId, count, duration, element, listOf, named, naturalOrder, plural, rate, sentence, setText, snapshotProgress } from './words.js';
 
 const UNRESPONSIVE_AFTER_MILLIS = 1500;
 const SAMPLE_WINDOW_MILLIS = 5000;
@@ -42,7 +42,7 @@ function attendance({ members, present }) {
   if (!silent.length) return members.length === 1 ? 'single-node cluster' : `all ${members.length} members are responding`;
   const zones = [...new Set(silent.map((member) => member.zone))].filter((zone) => zone && !present.some((member) => member.zone === zone));
   const lost = zones.length ? `, so ${zones.length === 1 ? `zone ${zones[0]} is` : `zones ${listOf(zones)} are`} down` : '';
-  return `${listOf(silent.map((member) => member.id))} ${silent.length === 1 ? 'is' : 'are'} not responding${lost}`;
+  return `${listOf(silent.map((member) => named(member.id)))} ${silent.length === 1 ? 'is' : 'are'} not responding${lost}`;
 }
 
 const problemCount = ({ problems }) => `The cluster has ${plural(problems.length, 'problem')}`;
@@ -52,28 +52,31 @@ function headlineOfOneGroup(cluster, group) {
   const { present, candidates, term } = cluster;
   const inTerm = `Term ${count(term)}`;
   const warning = isEndangered(group) ? 'The cluster is endangered' : cluster.problems.length > 0 && problemCount(cluster);
-  if (group.leader && warning) return ['risk', warning, `${inTerm}, ${group.leader} is the leader; ${attendance(cluster)}.`];
-  if (group.leader) return ['', `${group.leader} is the leader`, `${inTerm}, ${attendance(cluster)}.`];
+  if (group.leader && warning) return ['risk', warning, `${inTerm}, ${named(group.leader)} is the leader; ${attendance(cluster)}.`];
+  if (group.leader) return ['', sentence(`${named(group.leader)} is the leader`), `${inTerm}, ${attendance(cluster)}.`];
   const type = isUnavailable(group) ? 'bad' : 'risk';
   const needed = Math.floor(group.voters.length / 2) + 1;
   const there = present.filter((member) => group.voters.includes(member.id)).length;
   if (there < needed) return [type, 'No leader', `Only ${there} of ${group.voters.length} voters can be reached, and ${needed} must agree.`];
   if (!candidates.length) return [type, 'No leader', `${inTerm}, ${attendance(cluster)}. An election is about to begin.`];
-  const votes = candidates.map((each) => `${each.id} has ${each.votes.length} of ${plural(group.voters.length, 'vote')}`);
+  const votes = candidates.map((each) => `${named(each.id)} has ${each.votes.length} of ${plural(group.voters.length, 'vote')}`);
   return [type, 'Election', `${inTerm}: ${votes.join(', ')}.`];
 }
 
-function headline(cluster) {
+/** Returns the class, the headline and the sentence below it. */
+export function headline(cluster) {
   const groups = cluster.healthOfGroups;
   // A node has no term until it has read its log, which it does after loading its own snapshot.
   const activity = cluster.snapshot_loading_size_bytes && !cluster.term ? 'starting' : 'joining a cluster';
   if (snapshotProgress(cluster)) return ['risk', `This node is ${activity}`, `It is ${snapshotProgress(cluster)}.`];
   if (!cluster.members.length) return ['risk', 'This node belongs to no cluster yet', 'Add this node on the status page of a cluster’s leader.'];
-  if (!groups.length) return ['risk', 'The cluster’s health is unknown', `${cluster.nameAt(cluster.node)} has not reported it.`];
+  if (cluster.outside === 'unknown') return ['risk', 'This node is not a member of the cluster', 'It is still being added, or it was removed.'];
+  if (cluster.outside) return ['bad', 'This node was removed from the cluster', 'It serves no clients. Stop it, and empty its directory if it is to join again.'];
+  if (!groups.length) return ['risk', 'The cluster’s health is unknown', sentence(`${named(cluster.nameAt(cluster.node))} has not reported it.`)];
   if (groups.length === 1) return headlineOfOneGroup(cluster, groups[0]);
-  const sentence = `${attendance(cluster)}.`;
+  const present = `${attendance(cluster)}.`;
   const beginsWithName = cluster.present.length < cluster.members.length;
-  const detail = beginsWithName ? sentence : sentence[0].toUpperCase() + sentence.slice(1);
+  const detail = beginsWithName ? sentence(present) : present[0].toUpperCase() + present.slice(1);
   const states = [
     ['bad', isUnavailable, 'unavailable'],
     ['risk', isEndangered, 'endangered'],
@@ -136,12 +139,15 @@ function showMetric(name, value) {
   setText(where, value);
 }
 
-export function showSummary(cluster, metrics) {
-  const [type, title, detail] = headline(cluster);
+export function showHeadline([type, title, detail]) {
   setText(byId('headline'), title);
   setText(byId('detail'), detail);
   byId('headline').className = type;
   document.title = `${title} – Huck`;
+}
+
+export function showSummary(cluster, metrics) {
+  showHeadline(headline(cluster));
   showMetric('Commands per second', rate(metrics.rate));
   showMetric('Command latency', duration(metrics.command));
   showMetric('Commit latency', duration(metrics.commit));

@@ -17,6 +17,12 @@ export function listOf(names, limit = 8) {
   return shown.length > 1 ? `${shown.slice(0, -1).join(', ')} and ${shown.at(-1)}` : shown.join('');
 }
 
+/** Returns a member's id for use in a sentence, where a bare number would read as a count. */
+export const named = (id) => (/^\d+$/.test(id) ? `node ${id}` : id);
+
+/** Capitalises a sentence that begins with a result of named(). An id keeps its own case. */
+export const sentence = (text) => text.replace(/^node /, 'Node ');
+
 export const naturalOrder = new Intl.Collator('en', { numeric: true }).compare;
 
 /** Formats a duration in nanoseconds with about two significant digits. */

@@ -25,7 +25,7 @@ import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 
 /** Headless Chromium, driven by Selenium. Selenium is given both binaries, so that it downloads nothing. */
-final class HeadlessBrowser implements AutoCloseable {
+public final class HeadlessBrowser implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(Integer.getInteger("huck.patience.seconds", 60));
     private static final Optional<File> CHROMIUM =
             findProgram("huck.chromium", "chromium", "chromium-browser", "google-chrome");
@@ -33,7 +33,7 @@ final class HeadlessBrowser implements AutoCloseable {
 
     private final ChromeDriver driver;
 
-    static boolean isInstalled() {
+    public static boolean isInstalled() {
         return CHROMIUM.isPresent() && CHROMEDRIVER.isPresent();
     }
 
@@ -48,7 +48,7 @@ final class HeadlessBrowser implements AutoCloseable {
     }
 
     /** Starts Chromium with a temporary profile. */
-    HeadlessBrowser() {
+    public HeadlessBrowser() {
         ChromeOptions options = new ChromeOptions().setBinary(CHROMIUM.orElseThrow());
         options.addArguments(
                 "--headless",
@@ -68,28 +68,28 @@ final class HeadlessBrowser implements AutoCloseable {
         driver = new ChromeDriver(service, options);
     }
 
-    void open(String url) {
+    public void open(String url) {
         driver.get(url);
     }
 
     /** Evaluates a JavaScript expression in the page and returns its value as text. */
-    String evaluate(String expression) {
+    public String evaluate(String expression) {
         return String.valueOf(driver.executeScript("return String(" + expression + ")"));
     }
 
     /** Returns the visible text of the element at a CSS selector, or an empty string if there is no such element. */
-    String text(String selector) {
+    public String text(String selector) {
         return evaluate("(found => found?.checkVisibility() ? found.innerText : '')(document.querySelector('" + selector
                 + "'))");
     }
 
     /** Finds and clicks an element in one step, because the page may replace the element at any time. */
-    void click(String selector) {
+    public void click(String selector) {
         evaluate("document.querySelector('" + selector + "').click()");
     }
 
     /** Lets JavaScript statements change the variable {@code state}, which holds each status that the page fetches. */
-    void rewriteStatus(String statements) {
+    public void rewriteStatus(String statements) {
         driver.executeScript("""
                 window.plainFetch ??= fetch.bind(window);
                 window.fetch = async (url, options) => {
@@ -102,11 +102,11 @@ final class HeadlessBrowser implements AutoCloseable {
                 """.formatted(statements));
     }
 
-    void press(Keys key) {
+    public void press(Keys key) {
         new Actions(driver).sendKeys(key).perform();
     }
 
-    void emulateScreen(int width, int height, boolean isDark) {
+    public void emulateScreen(int width, int height, boolean isDark) {
         driver.executeCdpCommand(
                 "Emulation.setDeviceMetricsOverride",
                 Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
@@ -114,13 +114,13 @@ final class HeadlessBrowser implements AutoCloseable {
         driver.executeCdpCommand("Emulation.setEmulatedMedia", Map.of("features", List.of(scheme)));
     }
 
-    void saveScreenshot(Path file) throws IOException {
+    public void saveScreenshot(Path file) throws IOException {
         Files.createDirectories(file.getParent());
         Files.write(file, driver.getScreenshotAs(OutputType.BYTES));
     }
 
     /** Returns the page's script errors and Content Security Policy violations since the previous call. */
-    List<String> consoleErrors() {
+    public List<String> consoleErrors() {
         return driver.manage().logs().get(LogType.BROWSER).getAll().stream()
                 .map(LogEntry::getMessage)
                 .filter(message -> !message.contains("Failed to load resource")) // Tests provoke failed requests.
@@ -128,7 +128,7 @@ final class HeadlessBrowser implements AutoCloseable {
     }
 
     /** A failure includes the page's notice and the browser's log, which tell why a page has stayed empty. */
-    void awaitText(String selector, String expected) {
+    public void awaitText(String selector, String expected) {
         try {
             polling(selector).untilAsserted(() -> {
                 String actual = text(selector);
@@ -143,7 +143,7 @@ final class HeadlessBrowser implements AutoCloseable {
         }
     }
 
-    static void await(String description, Callable<Boolean> condition) {
+    public static void await(String description, Callable<Boolean> condition) {
         polling(description).until(condition);
     }
 

@@ -30,7 +30,7 @@ import org.openqa.selenium.Keys;
 class StatusPageBrowserTest {
     private static final String MARKUP = "<img/src=x/onerror=document.title='hit'>";
     private static final Path SCREENSHOTS = Path.of("target", "page");
-    private static final int MAX_PAGE_BYTES = 100 << 10;
+    private static final int MAX_PAGE_BYTES = 160 << 10;
     private static final String FITS_THE_SCREEN =
             "document.documentElement.scrollWidth <= document.documentElement.clientWidth";
 
