@@ -76,7 +76,7 @@ final class IndexStore<V> extends TreeStore {
         return table.decodeRow(Objects.requireNonNull(table.tree().get(rowKeyOf(entry))));
     }
 
-    private static byte[] rowKeyOf(ReadableTree.Entry entry) {
+    static byte[] rowKeyOf(ReadableTree.Entry entry) {
         return Arrays.copyOfRange(entry.key(), new ByteReader(entry.value()).readInt(), entry.key().length);
     }
 

@@ -22,6 +22,8 @@ import dev.huck.raft.api.StateChecksum;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /**
  * Writes and restores a state object. The format is the state's JSON, followed by a second JSON object with
@@ -222,6 +224,18 @@ final class JsonStateCodec {
     /** Writes a value as if a field of the state had it. */
     byte[] writeValue(Object value, JavaType type) throws IOException {
         return inUse().writer().forType(type).writeValueAsBytes(value);
+    }
+
+    /** Returns the fields that a snapshot has. Their values are read when they are written. */
+    NavigableMap<String, StatePart.Json> fields() {
+        Form form = inUse();
+        NavigableMap<String, StatePart.Json> fields = new TreeMap<>();
+        JsonRoundTripCheck.fields(form.json, form.json.constructType(state.getClass()))
+                .values()
+                .forEach(field -> fields.put(
+                        field.getName(),
+                        out -> form.writer().forType(field.getType()).writeValue(out, field.getValue(state))));
+        return fields;
     }
 
     /** Returns a parser whose codec reads a snapshot's values. */

@@ -95,27 +95,31 @@ record KeyRange(
     }
 
     Iterator<ReadableTree.Entry> iterator(ReadableTree tree) {
-        byte[] from = from();
-        return from == null ? Collections.emptyIterator() : tree.iterator(from, to(), isDescending);
+        return iterator(tree, null);
     }
 
-    /** A cursor comes from a client, so it can only narrow this range. */
-    <V> Page<V> page(ReadableTree tree, Optional<String> cursor, int size, Function<ReadableTree.Entry, V> rowOf) {
-        if (size < 1) {
-            throw new CommandException("ERR a page must have room for at least one row");
-        }
+    /** @param last the key after which the entries begin; it comes from a client, so it can only narrow this range */
+    Iterator<ReadableTree.Entry> iterator(ReadableTree tree, byte @Nullable [] last) {
         byte[] from = from();
         byte[] to = to();
         if (from == null) {
-            return new Page<>(List.of(), Optional.empty());
-        }
-        byte[] last = cursor.map(KeyRange::decodeCursor).orElse(null);
-        if (last != null && isDescending) {
+            return Collections.emptyIterator();
+        } else if (last != null && isDescending) {
             to = to == null || Arrays.compareUnsigned(last, to) < 0 ? last : to;
         } else if (last != null && Arrays.compareUnsigned(last, from) >= 0) {
             from = Arrays.copyOf(last, last.length + 1);
         }
-        Iterator<ReadableTree.Entry> entries = tree.iterator(from, to, isDescending);
+        return tree.iterator(from, to, isDescending);
+    }
+
+    <V> Page<V> page(ReadableTree tree, Optional<String> cursor, int size, Function<ReadableTree.Entry, V> rowOf) {
+        if (size < 1) {
+            throw new CommandException("ERR a page must have room for at least one row");
+        } else if (from() == null) {
+            return new Page<>(List.of(), Optional.empty());
+        }
+        byte[] last = cursor.map(KeyRange::decodeCursor).orElse(null);
+        Iterator<ReadableTree.Entry> entries = iterator(tree, last);
         List<V> rows = new ArrayList<>();
         while (rows.size() < size && entries.hasNext()) {
             ReadableTree.Entry entry = entries.next();

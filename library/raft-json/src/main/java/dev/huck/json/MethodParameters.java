@@ -216,6 +216,18 @@ final class MethodParameters {
         return words == null ? command : Command.of(commandName, words);
     }
 
+    /** Returns the arguments of a logged call as a JSON object. */
+    StatePart.Json describeArguments(Command command) {
+        int count = Math.min(command.count(), codecs.length);
+        return StatePart.Json.object(
+                IntStream.range(0, count).mapToObj(this::name).toList(),
+                IntStream.range(0, count)
+                        .mapToObj(i -> isNull(command, i)
+                                ? StatePart.Json.of(null)
+                                : codecs[i].describeArgument(command.bytes(i)))
+                        .toList());
+    }
+
     private static Object[] argumentsOf(Command command) {
         return IntStream.range(0, command.count()).mapToObj(command::bytes).toArray();
     }

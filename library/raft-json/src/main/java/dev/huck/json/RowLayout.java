@@ -7,10 +7,13 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Interprets the bytes of {@link BinaryCodecs} by a program's schema, without that program's classes.
@@ -73,6 +76,33 @@ record RowLayout(ServiceSchema schema, int version, boolean isKey) {
             }
         }
         return json.toByteArray();
+    }
+
+    /** Like {@link #toJson}, for each component of a row that is a record, by its name. */
+    Map<String, byte[]> componentsToJson(String typeKey, byte[] row) throws IOException {
+        Map<String, byte[]> components = new HashMap<>();
+        ByteReader in = new ByteReader(row);
+        int left = in.readInt();
+        for (Part part : numberedParts(schema.type(typeKey))) {
+            ByteArrayOutputStream json = new ByteArrayOutputStream();
+            try (JsonGenerator out = ValueCodec.JSON.createGenerator(json)) {
+                if (left-- > 0) {
+                    copyPart(part.type(), in, out);
+                } else {
+                    out.writeObject(unusedValue(schema.type(part.type())));
+                }
+            }
+            components.put(part.name(), json.toByteArray());
+        }
+        return components;
+    }
+
+    /** Returns the value of a component that a row leaves out at its end. */
+    private static @Nullable Object unusedValue(ServiceSchema.Type type) {
+        if (!isPrimitive(type) || type.name().equals("char")) {
+            return null;
+        }
+        return type.name().equals("boolean") ? (Object) false : 0;
     }
 
     private void copyPart(String typeKey, ByteReader in, JsonGenerator out) throws IOException {
@@ -138,8 +168,8 @@ record RowLayout(ServiceSchema schema, int version, boolean isKey) {
             if (i < count) {
                 out.writeFieldName(parts.get(i).name());
                 copyPart(parts.get(i).type(), in, out);
-            } else if (isPrimitive(component) && !component.name().equals("char")) {
-                out.writeObjectField(parts.get(i).name(), component.name().equals("boolean") ? (Object) false : 0);
+            } else if (unusedValue(component) != null) {
+                out.writeObjectField(parts.get(i).name(), unusedValue(component));
             }
         }
         out.writeEndObject();

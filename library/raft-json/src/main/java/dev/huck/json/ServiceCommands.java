@@ -29,14 +29,16 @@ final class ServiceCommands {
 
     private final ServiceInterface service;
     private final ServiceExecutor executor;
+    private final StateCommand state;
     private final CommandTable table;
     private final WriteHandler writer = this::run;
     /** 0 until the node has applied a configuration. */
     private volatile int protocol;
 
-    ServiceCommands(ServiceInterface service, ServiceExecutor executor) {
+    ServiceCommands(ServiceInterface service, ServiceExecutor executor, StateCommand state) {
         this.service = service;
         this.executor = executor;
+        this.state = state;
         table = buildTable();
     }
 
@@ -94,6 +96,7 @@ final class ServiceCommands {
                             .help("Carries the user of a call; not for clients.", "user", "command", "[argument ...]"));
         }
         InterfaceDescription.declare(builder, service);
+        state.declare(builder);
         return builder.build();
     }
 
@@ -114,7 +117,7 @@ final class ServiceCommands {
             throw CommandException.unknown(command);
         }
         if ((found == null && given.isEmpty()) || service.isRecoveryByNode(command)) {
-            table.dispatch(applier, command);
+            dispatch(applier, command);
             return;
         }
         ServiceMethod method = require(found, given, command);
@@ -139,6 +142,15 @@ final class ServiceCommands {
             applier.write(writer, command);
         } else {
             applier.read(executor.reader(method), command);
+        }
+    }
+
+    /** Handles a command that calls no method. */
+    private void dispatch(Applier applier, Command command) {
+        if (command.name().equals(StateCommand.NAME)) {
+            state.dispatch(applier, command);
+        } else {
+            table.dispatch(applier, command);
         }
     }
 
@@ -167,7 +179,7 @@ final class ServiceCommands {
         CallEnvelope envelope = CallEnvelope.of(command);
         ServiceMethod found = service.find(envelope.call());
         if (found == null && envelope.isEmpty()) {
-            table.dispatch(applier, command);
+            dispatch(applier, command);
             return;
         }
         if (found != null && !found.isWrite()) {

@@ -167,6 +167,11 @@ final class ServiceExecutor {
                 new Invocation(this, context, null, envelope.user(), pending),
                 method.parameters().read(envelope.call()),
                 reply);
+        requireIntactTrees();
+    }
+
+    /** Fails a read during which the store of the tables has failed. */
+    void requireIntactTrees() {
         transaction.trees().requireIntact();
     }
 

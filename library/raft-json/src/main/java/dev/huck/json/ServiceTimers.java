@@ -205,7 +205,7 @@ final class ServiceTimers {
     }
 
     /** Returns nanoseconds; 0 for a timer that runs once. */
-    private static long periodOf(Timer timer) {
+    static long periodOf(Timer timer) {
         return timer.command().name().equals(EVERY) ? timer.command().integer(0) : 0;
     }
 

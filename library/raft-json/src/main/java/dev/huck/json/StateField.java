@@ -22,6 +22,11 @@ record StateField(List<Field> path, JavaType type) {
         return path.stream().map(StoredNames::of).collect(Collectors.joining("."));
     }
 
+    /** Returns the name in the program's source. */
+    String javaName() {
+        return path.stream().map(Field::getName).collect(Collectors.joining("."));
+    }
+
     int since() {
         return path.stream().mapToInt(SinceModule::since).max().orElseThrow();
     }
@@ -64,6 +69,6 @@ record StateField(List<Field> path, JavaType type) {
     IllegalArgumentException refusal(String reason) {
         return new IllegalArgumentException("the field "
                 + path.get(0).getDeclaringClass().getSimpleName() + "."
-                + path.stream().map(Field::getName).collect(Collectors.joining(".")) + " is not supported: " + reason);
+                + javaName() + " is not supported: " + reason);
     }
 }

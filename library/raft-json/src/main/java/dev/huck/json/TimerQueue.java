@@ -87,6 +87,23 @@ final class TimerQueue {
         Stream<Timer> stream() {
             return tree.stream(DELAYS, IDS).map(Timer::of);
         }
+
+        long size() {
+            return tree.size() / 2;
+        }
+
+        /** Returns the timers of one kind that follow a time and an id, in order. */
+        Iterator<Timer> after(boolean isDate, long due, long id) {
+            return tree.stream(keyOf(isDate, due, id + 1), isDate ? IDS : DATES)
+                    .map(Timer::of)
+                    .iterator();
+        }
+
+        @Nullable
+        Timer find(long id) {
+            byte[] key = tree.get(keyOfId(id));
+            return key == null ? null : Timer.of(new ReadableTree.Entry(key, Objects.requireNonNull(tree.get(key))));
+        }
     }
 
     /** The queue at one log index, which any thread may read until it is released. */
@@ -157,7 +174,7 @@ final class TimerQueue {
     }
 
     int size() {
-        return (int) (tree.size() / 2);
+        return (int) view.size();
     }
 
     long commandBytes() {
@@ -290,6 +307,14 @@ final class TimerQueue {
         }
     }
 
+    private static byte[] keyOf(boolean isDate, long due, long id) {
+        return new ByteWriter()
+                .write(isDate ? DATES : DELAYS)
+                .writeLong(due)
+                .writeLong(id)
+                .toByteArray();
+    }
+
     private static byte[] keyOfId(long id) {
         return new ByteWriter().write(IDS).writeLong(id).toByteArray();
     }
@@ -311,11 +336,7 @@ final class TimerQueue {
     /** Adds a timer, or replaces the one with its id. */
     void put(Timer timer) {
         beforeChange();
-        byte[] key = new ByteWriter()
-                .write(timer.isDate ? DATES : DELAYS)
-                .writeLong(timer.due)
-                .writeLong(timer.id)
-                .toByteArray();
+        byte[] key = keyOf(timer.isDate, timer.due, timer.id);
         removeCommand(tree.getAndPut(keyOfId(timer.id), key));
         ByteBuffer command = ByteBuffer.allocate(timer.command.encodedLength());
         timer.command.encode(command);

@@ -265,6 +265,20 @@ final class ValueCodec {
                 : ExactJsonTree.read(command.bytes(position), ArgumentLimits.MAX_DEPTH);
     }
 
+    /** Returns an accepted argument as JSON, without running a constructor of the service. */
+    StatePart.Json describeArgument(byte[] argument) {
+        return switch (form) {
+            case INTEGER, JSON -> out -> out.write(argument);
+            case BYTES -> out -> JSON.writeValue(out, argument);
+            case BOOLEAN, STRING, TEXT ->
+                out -> JSON.writeValue(
+                        out,
+                        form == Form.BOOLEAN
+                                ? parse(argument, resultReader)
+                                : new String(argument, StandardCharsets.UTF_8));
+        };
+    }
+
     /** Hashes a valid argument. JSON is decoded first, because its text depends on the order of the components. */
     long hash(Command command, int position, Map<JavaType, StatePath> paths) throws IOException {
         if (form != Form.JSON) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class ServiceFeaturesClusterTest {
     /** Sends an inline command, as a user unless that is empty, and returns the first line of its reply. */
-    private static String send(Node node, String user, String command) throws IOException {
+    static String send(Node node, String user, String command) throws IOException {
         int port = Integer.parseInt(node.address().replaceAll(".*:", ""));
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             String first = user.isEmpty() ? "ping" : "auth " + user + " secret";

@@ -35,6 +35,13 @@ class TableSuiteOnDiskTest {
     }
 
     @Nested
+    class RawState extends StateCommandTest {
+        RawState() {
+            stores = StoreKind.DISK;
+        }
+    }
+
+    @Nested
     class Contract extends TableContractTest {
         Contract() {
             stores = StoreKind.DISK;

@@ -116,6 +116,7 @@ final class StateMachineComponents {
         WriteExecutor executor =
                 new WriteExecutor(() -> state.clients().schemas().recorded());
         failedWrites = executor.failures();
+        state.showToReads(failedWrites);
         SuspicionTracker suspicion = new SuspicionTracker(env.disk());
         persistence = new StatePersistence(state, shared, executor, thread, snapshotThread, clients, suspicion);
         tickScheduler = new ReplicatedTimeTickScheduler(shared.host(), inbox, state, executor, proposer, clients);

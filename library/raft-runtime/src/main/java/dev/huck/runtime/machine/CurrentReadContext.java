@@ -1,8 +1,10 @@
 package dev.huck.runtime.machine;
 
+import dev.huck.common.ReplicaRecords;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.redis.RedisReadContext;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -11,10 +13,11 @@ import java.util.function.Supplier;
  * The context of a read: the log position and time after the last applied command, which may be in the middle of an
  * entry. The context also records how the read has used the time. State machine thread only.
  */
-public final class CurrentReadContext implements RedisReadContext {
+public final class CurrentReadContext implements RedisReadContext, ReplicaRecords.Source {
     final ExecutionObserver observer = new ExecutionObserver();
     boolean isNoTouch;
     BiConsumer<Duration, Supplier<Command>> proposals = (delay, write) -> {};
+    Optional<ReplicaRecords> records = Optional.empty();
 
     private final LongSupplier leaderClock;
     private final LongSupplier ownClock;
@@ -87,6 +90,11 @@ public final class CurrentReadContext implements RedisReadContext {
     /** Whether the last read has called {@link #nanos}. */
     public boolean askedForTime() {
         return askedForTime;
+    }
+
+    @Override
+    public Optional<ReplicaRecords> records() {
+        return records;
     }
 
     @Override

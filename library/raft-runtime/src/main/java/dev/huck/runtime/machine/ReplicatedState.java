@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -259,6 +260,11 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
 
     public CurrentReadContext readContext() {
         return readPoint;
+    }
+
+    /** Lets reads see the feed and the failed writes. */
+    public void showToReads(FailedWrites failures) {
+        readPoint.records = Optional.of(new LiveReplicaRecords(this, failures));
     }
 
     /** Records that a command of the entry after {@link #index} has run. */

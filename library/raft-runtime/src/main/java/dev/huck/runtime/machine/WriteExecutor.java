@@ -118,7 +118,7 @@ public final class WriteExecutor {
                 runWrite(machine, command, context, routed, reply);
             } else if (policy == Policy.DROP) {
                 outcomes.dropped(policies.currentNumber());
-                failures.add(command.name(), context);
+                failures.addDropped(command, context);
                 context.failed();
                 reply.replace(ApplicationErrors.dropped(context.index()));
             } else {
@@ -176,7 +176,7 @@ public final class WriteExecutor {
             }
             context.failed();
             if (!isRefusal(e)) {
-                failures.add(command.name(), context);
+                failures.add(command, e, context);
             }
             replyWithError(command, context.index(), e, reply);
             reportOutcome(command, context, reply.lastError(), reply.resultHash());
@@ -287,7 +287,7 @@ public final class WriteExecutor {
                 lastDroppedTickIndex = context.index();
                 consecutiveDroppedTicks++;
             }
-            failures.add("tick", context);
+            failures.addDropped(FailedWrites.TICK, context);
             reportDroppedTick(machine, context);
             return false;
         }
@@ -370,7 +370,7 @@ public final class WriteExecutor {
         } catch (UncheckedIOException | IncompatibleProgramException e) {
             throw new StateMachineFault(e);
         } catch (RuntimeException e) {
-            failures.add("tick", context);
+            failures.add(FailedWrites.TICK, e, context);
             LOG.error("the machine's tick failed at index {}, on every node", context.index(), e);
             return false;
         } catch (Throwable e) {

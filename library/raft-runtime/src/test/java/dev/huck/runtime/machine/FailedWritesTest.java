@@ -2,6 +2,7 @@ package dev.huck.runtime.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.huck.raft.api.Command;
 import dev.huck.raft.api.WriteContext;
 import java.lang.reflect.Proxy;
 import java.time.Instant;
@@ -17,7 +18,7 @@ class FailedWritesTest {
                 (proxy, method, arguments) -> method.getName().equals("wallTime") ? Instant.EPOCH : index);
         failures.beginEntry();
         for (int i = 0; i < failingWrites; i++) {
-            failures.add("pay", context);
+            failures.add(Command.of("pay", i), new IllegalStateException(), context);
         }
     }
 
@@ -28,5 +29,6 @@ class FailedWritesTest {
             applyEntry(7, 2);
         }
         assertEquals("3 failed writes, of which the last was 'pay' at index 7", failures.describe(Instant.EPOCH));
+        assertEquals(3, failures.newest().size());
     }
 }

@@ -1,6 +1,7 @@
 package dev.huck.runtime.feed.state;
 
 import dev.huck.btree.TreeFactory;
+import dev.huck.common.ReplicaRecords;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Metric;
@@ -170,12 +171,22 @@ public final class ReplicatedFeed {
         return fields;
     }
 
+    public List<String> consumerNames() {
+        return List.copyOf(consumers.keySet());
+    }
+
+    public ReplicaRecords.Consumer consumer(String name) {
+        long position = position(name);
+        return new ReplicaRecords.Consumer(position, events.bytesAfter(position), position < events.earliest());
+    }
+
     private Map<String, Object> consumerInfo(String name) {
+        ReplicaRecords.Consumer consumer = consumer(name);
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("name", name);
-        fields.put("position", Long.toString(position(name)));
-        fields.put("lag-bytes", events.bytesAfter(position(name)));
-        fields.put("trimmed", position(name) < events.earliest() ? "yes" : "no");
+        fields.put("position", Long.toString(consumer.position()));
+        fields.put("lag-bytes", consumer.lagBytes());
+        fields.put("trimmed", consumer.isTrimmed() ? "yes" : "no");
         return fields;
     }
 

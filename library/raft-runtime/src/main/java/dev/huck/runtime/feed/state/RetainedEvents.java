@@ -5,6 +5,7 @@ import dev.huck.btree.ReadableTree;
 import dev.huck.btree.TreeFactory;
 import dev.huck.btree.UndoLog;
 import dev.huck.btree.WritableTree;
+import dev.huck.common.ReplicaRecords;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Snapshot;
 import java.io.DataInput;
@@ -175,7 +176,7 @@ public final class RetainedEvents {
         return last.position;
     }
 
-    int count() {
+    public int count() {
         return (int) events.size();
     }
 
@@ -213,6 +214,25 @@ public final class RetainedEvents {
             batch.add(next);
         }
         return batch;
+    }
+
+    /** Returns the events before a position, beginning with the newest. */
+    public Iterator<ReplicaRecords.Event> before(long position) {
+        byte[] first = key(earliest() + 1);
+        Iterator<ReadableTree.Entry> entries =
+                events.iterator(first, key(Math.max(earliest() + 1, Math.min(position, latest() + 1))), true);
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return entries.hasNext();
+            }
+
+            @Override
+            public ReplicaRecords.Event next() {
+                Event event = event(entries.next());
+                return new ReplicaRecords.Event(event.position, event.content);
+            }
+        };
     }
 
     /** Refuses a position that no event of this history has had, as far as the retained events can tell. */

@@ -1,0 +1,53 @@
+package dev.huck.json;
+
+import dev.huck.raft.api.ReadContext;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The fields of a service other than its tables and indexes. */
+record FieldsPart(NavigableMap<String, Json> values) implements StatePart {
+    /** @param service the service's object, or a copy */
+    static FieldsPart of(TableState tables, Object service) {
+        NavigableMap<String, Json> values = new TreeMap<>();
+        for (TableState.Value value : tables.values()) {
+            StateField field = value.field();
+            if (tables.isInUse(field)) {
+                values.put(
+                        field.javaName(),
+                        out -> ValueCodec.JSON.writerFor(field.type()).writeValue(out, field.get(service)));
+            }
+        }
+        return new FieldsPart(values);
+    }
+
+    @Override
+    public String name() {
+        return "@fields";
+    }
+
+    @Override
+    public Map<String, Object> summary() {
+        return StatePart.summary("fields", values.size());
+    }
+
+    @Override
+    public List<String> columns() {
+        return List.of("field", "value");
+    }
+
+    @Override
+    public Iterator<Row> rows(StateQuery query, ReadContext context) {
+        return values.tailMap(query.cursor(), false).entrySet().stream()
+                .map(each -> new Row(each.getKey(), each.getKey(), 0, List.of(Json.of(each.getKey()), each.getValue())))
+                .iterator();
+    }
+
+    @Override
+    public @Nullable Json open(String id, ReadContext context) {
+        return values.get(id);
+    }
+}
