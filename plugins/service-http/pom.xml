@@ -56,6 +56,24 @@
     </dependency>
   </dependencies>
 
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The tests use the JDK's HTTP client, which this module does not require. -->
+            <id>default-testCompile</id>
+            <configuration>
+              <useModulePath>false</useModulePath>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
   <profiles>
     <!-- In a profile, so that a launcher neither builds nor downloads what only the tests need. -->
     <profile>
@@ -69,6 +87,11 @@
         <dependency>
           <groupId>dev.huck</groupId>
           <artifactId>raft-testkit</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.huck</groupId>
+          <artifactId>raft-json</artifactId>
           <scope>test</scope>
         </dependency>
         <!-- The tests send requests to a real node's port. -->

@@ -12,21 +12,30 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The methods of a typed service, as a node describes them to a proxy. Proxies of other builds read its JSON.
+ * The methods of a typed service, as a node describes them to a proxy and to the HTTP API. Other builds read its JSON.
  *
  * @param schema the writes, and the types of all methods; without the state
  * @param reads the reads, in the same form as the writes
+ * @param details null in a proxy's own description
  */
-record InterfaceDescription(ServiceSchema schema, List<ServiceSchema.Write> reads) {
+record InterfaceDescription(
+        ServiceSchema schema,
+        List<ServiceSchema.Write> reads,
+        @Nullable InterfaceDetails details) {
     static final Command REQUEST = Command.of("huck.interface");
 
     private static final Logger LOG = LoggerFactory.getLogger(InterfaceDescription.class);
 
     static InterfaceDescription of(ServiceInterface service) {
+        return of(service, null);
+    }
+
+    private static InterfaceDescription of(ServiceInterface service, @Nullable InterfaceDetails details) {
         // The schema has no fields for a state on disk.
         ServiceSchema schema = ServiceSchema.of(service, DiskState.class, null, service.newestVersion());
         return new InterfaceDescription(
@@ -34,17 +43,20 @@ record InterfaceDescription(ServiceSchema schema, List<ServiceSchema.Write> read
                 service.methods().stream()
                         .filter(method -> !method.isWrite())
                         .map(method -> method.describeIn(schema, List::of))
-                        .toList());
+                        .toList(),
+                details);
     }
 
     /** Declares the {@link #REQUEST}, which needs neither a leader nor a permission of its own. */
-    static void declare(CommandTable.Builder table, ServiceInterface service) {
+    static void declare(CommandTable.Builder table, ServiceInterface service, Class<?> implementation) {
         AtomicReference<String> json = new AtomicReference<>("");
         table.local(
                 REQUEST.name(),
                 Arity.arity(0),
-                (command, reply) -> reply.text(
-                        json.updateAndGet(known -> known.isEmpty() ? of(service).toJson() : known)),
+                (command, reply) -> reply.text(json.updateAndGet(known -> known.isEmpty()
+                        ? of(service, InterfaceDetails.of(service, implementation))
+                                .toJson()
+                        : known)),
                 spec -> spec.flags("any_user")
                         .help("Describes the service's methods, which a proxy compares with its own."));
     }

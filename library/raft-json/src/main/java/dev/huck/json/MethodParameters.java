@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The parameters of one method of a typed service. Converts the method's arguments to those of a command, and back. */
@@ -106,12 +107,28 @@ final class MethodParameters {
 
     /** @param debugNames stand in for the names that the interface lacks without {@code -parameters}; may be empty */
     List<Part> describeIn(ServiceSchema schema, Supplier<List<String>> debugNames) {
-        List<String> names = kotlin != null || Arrays.stream(declared).allMatch(Parameter::isNamePresent)
-                ? IntStream.range(0, codecs.length).mapToObj(this::name).toList()
-                : debugNames.get();
+        List<String> names = knownNames(debugNames);
         return IntStream.range(0, codecs.length)
                 .mapToObj(i -> new Part(i < names.size() ? names.get(i) : "", typeKey(i, schema), since[i]))
                 .toList();
+    }
+
+    private List<String> knownNames(Supplier<List<String>> debugNames) {
+        return kotlin != null || Arrays.stream(declared).allMatch(Parameter::isNamePresent)
+                ? IntStream.range(0, codecs.length).mapToObj(this::name).toList()
+                : debugNames.get();
+    }
+
+    /** Returns a name for each parameter; see {@link #describeIn}. */
+    List<String> names(Supplier<List<String>> debugNames) {
+        List<String> names = knownNames(debugNames);
+        return IntStream.range(0, codecs.length)
+                .mapToObj(i -> names.size() == codecs.length ? names.get(i) : name(i))
+                .toList();
+    }
+
+    Stream<JavaType> types() {
+        return Arrays.stream(codecs).map(ValueCodec::type);
     }
 
     private String typeKey(int position, ServiceSchema schema) {

@@ -28,6 +28,7 @@ final class ServiceCommands {
     private static final Command HEAP_HAS_ROOM = Command.of(FULL, 0);
 
     private final ServiceInterface service;
+    private final Class<?> implementation;
     private final ServiceExecutor executor;
     private final StateCommand state;
     private final CommandTable table;
@@ -35,8 +36,9 @@ final class ServiceCommands {
     /** 0 until the node has applied a configuration. */
     private volatile int protocol;
 
-    ServiceCommands(ServiceInterface service, ServiceExecutor executor, StateCommand state) {
+    ServiceCommands(ServiceInterface service, Class<?> implementation, ServiceExecutor executor, StateCommand state) {
         this.service = service;
+        this.implementation = implementation;
         this.executor = executor;
         this.state = state;
         table = buildTable();
@@ -95,7 +97,7 @@ final class ServiceCommands {
                     spec -> spec.flags("internal", "carries_command")
                             .help("Carries the user of a call; not for clients.", "user", "command", "[argument ...]"));
         }
-        InterfaceDescription.declare(builder, service);
+        InterfaceDescription.declare(builder, service, implementation);
         state.declare(builder);
         return builder.build();
     }

@@ -56,7 +56,10 @@ abstract class ServiceMachine
         executor = new ServiceExecutor(service, implementation, hasTables);
         MachineWrappers.requireVisible(this);
         dispatcher = new ServiceCommands(
-                service, executor, new StateCommand(service, executor, this::jsonCodec, this::describe));
+                service,
+                implementation.getClass(),
+                executor,
+                new StateCommand(service, executor, this::jsonCodec, this::describe));
         commands = dispatcher.table().withOwner(this);
         commandsWithKeys = dispatcher.buildTable("may_grow").withOwner(this);
         int newest = Math.max(service.newestVersion(), SnapshottableServiceMachine.since(implementation.getClass()));

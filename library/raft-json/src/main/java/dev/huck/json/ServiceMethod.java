@@ -18,6 +18,8 @@ import dev.huck.raft.api.Write;
 import dev.huck.raft.api.WriteContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.AnnotatedParameterizedType;
+import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -34,6 +36,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One method of a typed service. Converts its calls to commands and its outcomes to replies, and both back. */
@@ -222,13 +225,16 @@ final class ServiceMethod {
                 .reduce(since, Math::max);
     }
 
-    CommandSpec describe(CommandSpec spec) {
-        String summary = isWrite
+    private String summary() {
+        return isWrite
                 ? method.getAnnotation(Write.class).value()
                 : method.getAnnotation(Read.class).value();
+    }
+
+    CommandSpec describe(CommandSpec spec) {
         CommandSpec flagged =
                 isWrite && method.getAnnotation(Write.class).freesMemory() ? spec.flags("frees_memory") : spec;
-        return (isInternal ? flagged.flags("internal") : flagged).help(summary, parameters.syntax());
+        return (isInternal ? flagged.flags("internal") : flagged).help(summary(), parameters.syntax());
     }
 
     ServiceSchema.Write describeIn(ServiceSchema schema, Supplier<List<String>> debugNames) {
@@ -243,6 +249,41 @@ final class ServiceMethod {
                         .map(each -> new ServiceSchema.Part(
                                 each.code(), schema.add(ValueCodec.JSON.constructType(each.type())), 1))
                         .toList());
+    }
+
+    InterfaceDetails.Method details(Supplier<List<String>> debugNames) {
+        return new InterfaceDetails.Method(
+                name,
+                summary(),
+                isInternal,
+                waits,
+                parameters.names(debugNames),
+                isResultNullable(),
+                exceptions.stream().map(each -> StoredNames.of(each.type())).toList(),
+                KotlinClass.isKotlin(method.getDeclaringClass()));
+    }
+
+    private boolean isResultNullable() {
+        if (result == null || returnsOptional) {
+            return returnsOptional;
+        }
+        KotlinFunction kotlin = KotlinFunction.of(method);
+        AnnotatedType returned = method.getAnnotatedReturnType();
+        if (kotlin != null && !isAsynchronous) {
+            return kotlin.isResultNullable();
+        } else if (isAsynchronous && returned instanceof AnnotatedParameterizedType stage) {
+            returned = stage.getAnnotatedActualTypeArguments()[0];
+        }
+        return Nullability.mayBeNull(returned, method.getDeclaringClass());
+    }
+
+    /** Returns the types of the parameters, the result and the exceptions. */
+    Stream<JavaType> types() {
+        return Stream.of(
+                        parameters.types(),
+                        Stream.ofNullable(result).map(ValueCodec::type),
+                        exceptions.stream().map(each -> ValueCodec.JSON.constructType(each.type())))
+                .flatMap(types -> types);
     }
 
     MethodParameters parameters() {

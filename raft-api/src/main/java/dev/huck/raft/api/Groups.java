@@ -104,6 +104,16 @@ public interface Groups {
     List<GroupInfo> list();
 
     /**
+     * Returns one group of the {@link #list}.
+     *
+     * @param name the group's name
+     * @return the group; empty if this node knows none of that name
+     */
+    default Optional<GroupInfo> find(String name) {
+        return list().stream().filter(group -> group.name().equals(name)).findFirst();
+    }
+
+    /**
      * Returns how replicas and leaders are spread over the nodes, as this node knows it.
      *
      * @return the placement, without the group {@link #DEFAULT}

@@ -107,6 +107,13 @@ record ClusterGroups(GroupHost host) implements Groups {
     }
 
     @Override
+    public Optional<GroupInfo> find(String name) {
+        return name.equals(DEFAULT)
+                ? Groups.super.find(name)
+                : Optional.ofNullable(host.directory().groups().get(name)).map(GroupReports::info);
+    }
+
+    @Override
     public GroupPlacement placement() {
         return GroupReports.placement(
                 host.directory(), home().node().status(), host.node().engine().maxReplicasPerNode());

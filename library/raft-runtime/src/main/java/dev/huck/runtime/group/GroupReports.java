@@ -33,17 +33,19 @@ final class GroupReports {
                         .filter(MemberInfo::voter)
                         .map(MemberInfo::id)
                         .toList()));
-        for (GroupRecord group : directory.groups().values()) {
-            groups.add(new GroupInfo(
-                    group.name(),
-                    group.id(),
-                    group.kind(),
-                    state(group),
-                    Optional.of(group.leader().node()).filter(node -> !node.isEmpty()),
-                    group.nodes().stream().sorted().toList(),
-                    group.voters().stream().sorted().toList()));
-        }
+        directory.groups().values().forEach(group -> groups.add(info(group)));
         return groups;
+    }
+
+    static GroupInfo info(GroupRecord group) {
+        return new GroupInfo(
+                group.name(),
+                group.id(),
+                group.kind(),
+                state(group),
+                Optional.of(group.leader().node()).filter(node -> !node.isEmpty()),
+                group.nodes().stream().sorted().toList(),
+                group.voters().stream().sorted().toList());
     }
 
     private static GroupInfo.State state(GroupRecord group) {

@@ -77,6 +77,11 @@ record AuditedGroups(Groups groups) implements Groups {
     }
 
     @Override
+    public Optional<GroupInfo> find(String name) {
+        return groups.find(name);
+    }
+
+    @Override
     public GroupPlacement placement() {
         return groups.placement();
     }

@@ -94,6 +94,12 @@ public interface Request {
     }
 
     /**
+     * Closes the {@link #client}, which ends a command that waits, as soon as the HTTP client closes its side of the connection. Call it
+     * in {@link Resource#answer} for a long poll. Otherwise the request is answered first.
+     */
+    default void cancelOnDisconnect() {}
+
+    /**
      * Runs a command that only the leader executes and that followers do not forward, such as a membership change. If
      * another node is the leader, the whole HTTP request is forwarded to that node, at most once, with its
      * {@code Authorization} header.

@@ -84,4 +84,14 @@ public interface Resource {
     default String group(Request request) {
         return Groups.DEFAULT;
     }
+
+    /**
+     * Gives a refusal of the node, such as that of a wrong password or of a long body, the format of this resource's own errors.
+     *
+     * @param plain the response, whose body is a sentence in plain text
+     * @return the response to send; by default the same
+     */
+    default Response refusal(Response plain) {
+        return plain;
+    }
 }

@@ -69,11 +69,7 @@ final class HttpAuthenticator {
     }
 
     private long idOf(String group) {
-        return connection.node().groups().list().stream()
-                .filter(each -> each.name().equals(group))
-                .mapToLong(GroupInfo::id)
-                .findFirst()
-                .orElse(UNKNOWN_GROUP);
+        return connection.node().groups().find(group).map(GroupInfo::id).orElse(UNKNOWN_GROUP);
     }
 
     private CompletionStage<Optional<Response>> use(String group, long id) {

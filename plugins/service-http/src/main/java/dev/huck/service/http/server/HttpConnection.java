@@ -59,6 +59,9 @@ final class HttpConnection implements ByteHandler {
     /** Cancels the next timeout check, which would keep a closed connection in the heap. */
     private Runnable cancelTimeout = () -> {};
 
+    /** How many more bytes of later requests are read during a long poll, in order to notice a disconnect behind them. */
+    private int readAheadBytes;
+
     private boolean isBusy;
     private boolean isClosed;
 
@@ -113,9 +116,7 @@ final class HttpConnection implements ByteHandler {
             recentBodyBytes = 0;
             scheduleTimeout(pendingRequest == null ? IDLE_TIMEOUT_FACTOR * requestTimeout : requestTimeout);
         } else if (pendingRequest != null) {
-            refuse(
-                    pendingRequest.head(),
-                    Response.text(408, "the request's body arrived too slowly; nothing was done"));
+            refuse(pendingRequest, Response.text(408, "the request's body arrived too slowly; nothing was done"));
         } else {
             connection.close();
             end();
@@ -125,6 +126,7 @@ final class HttpConnection implements ByteHandler {
     @Override
     public synchronized void received(ByteBuffer bytes) {
         if (!isClosed && source == null) { // Input is ignored during a streaming response.
+            readAheadBytes = Math.max(0, readAheadBytes - bytes.remaining());
             codec.received(bytes);
             processInput();
         }
@@ -176,7 +178,8 @@ final class HttpConnection implements ByteHandler {
                 ReferenceCountUtil.release(next);
             }
         }
-        connection.setReading(isClosed || source != null); // Keep reading, to notice a disconnect.
+        // Only a connection that reads notices a disconnect.
+        connection.setReading(isClosed || source != null || (isBusy && readAheadBytes > 0));
     }
 
     private void handlePart(Object part) {
@@ -188,14 +191,15 @@ final class HttpConnection implements ByteHandler {
         if (part instanceof HttpContent content && current != null) {
             recentBodyBytes += content.content().readableBytes();
             if (content.decoderResult().isFailure()) {
-                refuse(current.head(), Response.text(400, "the request's body is not valid"));
+                refuse(current, Response.text(400, "the request's body is not valid"));
             } else if (!current.appendBody(content.content())) {
-                refuse(current.head(), tooLong(current.resource()));
+                refuse(current, tooLong(current.resource()));
             } else if (part instanceof LastHttpContent) {
                 pendingRequest = null;
                 hasProgressed = true;
                 current.complete();
                 whenDone(answer(current), answer -> finish(current, answer));
+                readAheadBytes = isBusy && current.isCancelledOnDisconnect() ? Resource.SHORT_BODY : 0;
             }
         }
     }
@@ -224,7 +228,7 @@ final class HttpConnection implements ByteHandler {
         Resource resource = begun.resource();
         Response refusal = OriginCheck.refusal(begun, connection);
         if (refusal != null) {
-            refuse(head, refusal);
+            refuse(begun, refusal);
             return;
         }
         pendingRequest = begun;
@@ -241,7 +245,7 @@ final class HttpConnection implements ByteHandler {
                     loginResult -> {
                         Optional<Response> loginFailure = loginResult.join();
                         if (loginFailure.isPresent()) {
-                            refuse(head, loginFailure.get());
+                            refuse(begun, loginFailure.get());
                         } else {
                             expectBody(begun);
                         }
@@ -254,7 +258,7 @@ final class HttpConnection implements ByteHandler {
             return;
         }
         if (HttpUtil.getContentLength(begun.head(), 0L) > begun.resource().longestBody()) {
-            refuse(begun.head(), tooLong(begun.resource()));
+            refuse(begun, tooLong(begun.resource()));
         } else if (HttpUtil.is100ContinueExpected(begun.head())) {
             codec.writeContinue(connection::write);
         }
@@ -285,6 +289,7 @@ final class HttpConnection implements ByteHandler {
 
     private synchronized void resume(Runnable next) {
         isBusy = false;
+        readAheadBytes = 0;
         next.run();
         processInput();
     }
@@ -297,11 +302,15 @@ final class HttpConnection implements ByteHandler {
             write(current.head(), answer, HttpUtil.isKeepAlive(current.head()));
         } catch (RuntimeException e) {
             log.error("{} {} failed", current.method(), current.path(), e);
-            refuse(current.head(), Response.text(500, "the request failed; the node's log says why"));
+            refuse(current, Response.text(500, "the request failed; the node's log says why"));
         }
         if (streamSource != null) {
             open(streamSource);
         }
+    }
+
+    private void refuse(IncomingHttpRequest request, Response plain) {
+        refuse(request.head(), request.resource().refusal(plain));
     }
 
     /** Sends a response and closes the connection, so that the rest of the input is not mistaken for a new request. */

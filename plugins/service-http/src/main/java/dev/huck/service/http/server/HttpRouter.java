@@ -4,6 +4,7 @@ import dev.huck.raft.api.Node;
 import dev.huck.service.http.Resource;
 import dev.huck.service.http.ResourceProvider;
 import dev.huck.service.http.Response;
+import dev.huck.service.http.api.ServiceApi;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -11,8 +12,8 @@ import java.util.Map;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +26,9 @@ final class HttpRouter {
     /** The resources, ordered by descending path length, so that the longest match wins. */
     private final List<Map.Entry<String, Resource>> byPath;
 
+    private final ServiceApi serviceApi = new ServiceApi();
+    private final Route notFound;
+
     /**
      * Creates the routing table.
      *
@@ -36,6 +40,9 @@ final class HttpRouter {
                                 -each.getKey().length())
                         .thenComparing(Map.Entry::getKey))
                 .toList();
+        Response nothing =
+                Response.text(404, "there is nothing here; try " + String.join(", ", new TreeSet<>(byPath.keySet())));
+        notFound = new Route(fixedResponse(nothing), "");
     }
 
     /**
@@ -82,8 +89,9 @@ final class HttpRouter {
                 return new Route(forMethod(each.getValue(), method), path.substring(end));
             }
         }
-        String known = byPath.stream().map(Map.Entry::getKey).sorted().collect(Collectors.joining(", "));
-        return new Route(fixedResponse(Response.text(404, "there is nothing here; try " + known)), "");
+        // A program's own resources come first, even one with a wildcard.
+        Resource ofService = serviceApi.route(path);
+        return ofService == null ? notFound : new Route(forMethod(ofService, method), "");
     }
 
     /** Replaces the placeholder in a resource's path by the segment that the request's path has in that place. */
@@ -108,9 +116,10 @@ final class HttpRouter {
         }
         allowed.add("OPTIONS");
         String all = String.join(", ", allowed);
-        return fixedResponse(
-                (method.equals("OPTIONS") ? Response.empty(204) : Response.text(405, "this resource only takes " + all))
-                        .with("allow", all));
+        return fixedResponse((method.equals("OPTIONS")
+                        ? Response.empty(204)
+                        : resource.refusal(Response.text(405, "this resource only takes " + all)))
+                .with("allow", all));
     }
 
     private static Resource fixedResponse(Response response) {

@@ -39,6 +39,7 @@ final class IncomingHttpRequest implements Request {
     private final HttpRouter.Route route;
     private final ByteArrayOutputStream bodyBuffer = new ByteArrayOutputStream(0);
     private byte[] body = {};
+    private volatile boolean isCancelledOnDisconnect;
 
     /**
      * Creates a request whose headers have arrived.
@@ -170,6 +171,15 @@ final class IncomingHttpRequest implements Request {
     @Override
     public Client client() {
         return connection.client();
+    }
+
+    @Override
+    public void cancelOnDisconnect() {
+        isCancelledOnDisconnect = true;
+    }
+
+    boolean isCancelledOnDisconnect() {
+        return isCancelledOnDisconnect;
     }
 
     @Override

@@ -1,0 +1,20 @@
+package dev.huck.service.http.api;
+
+import dev.huck.service.http.Request;
+import dev.huck.service.http.Response;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Serves the {@link OpenApiDocument} to every user who may use the group. */
+final class OpenApiResource extends ServiceResource {
+    static final String PATH = "/openapi.json";
+
+    OpenApiResource(ServiceModels models) {
+        super(models);
+    }
+
+    @Override
+    public CompletionStage<Response> answer(Request request) {
+        return withModel(request, model -> CompletableFuture.completedFuture(Response.of(200, JSON, model.document())));
+    }
+}
