@@ -64,6 +64,7 @@ nav:
       - Clients and other systems:
           - guide/client.md
           - guide/calls.md
+          - guide/http.md
           - guide/feed.md
           - guide/leader-tasks.md
           - guide/service.md
