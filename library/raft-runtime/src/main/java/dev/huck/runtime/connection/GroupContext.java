@@ -1,6 +1,7 @@
 package dev.huck.runtime.connection;
 
 import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Health;
 import dev.huck.raft.api.Machine;
@@ -38,6 +39,11 @@ public interface GroupContext {
     /** Returns the state machine of this node's replica of a shard; null if none runs. */
     default @Nullable Machine machineOfShard(int shard) {
         return null;
+    }
+
+    /** Returns the commands of the kinds other than the default one; none while the cluster has only one group. */
+    default List<CommandSpec> commandsOfOtherKinds() {
+        return List.of();
     }
 
     /** Whether the server's group is a shard. */

@@ -1,6 +1,7 @@
 package dev.huck.runtime.group;
 
 import dev.huck.raft.api.ClusterHealth;
+import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.GroupEvent;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Health;
@@ -35,6 +36,7 @@ import dev.huck.runtime.shard.ShardSetup;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -436,6 +438,15 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
     public @Nullable Machine prototype(String kind) {
         GroupRuntime running = runtime;
         return running == null ? null : running.prototype(kind);
+    }
+
+    @Override
+    public List<CommandSpec> commandsOfOtherKinds() {
+        return node().options().kinds().keySet().stream()
+                .map(this::prototype)
+                .filter(Objects::nonNull)
+                .flatMap(machine -> machine.commands().specs().stream())
+                .toList();
     }
 
     @Override

@@ -164,12 +164,14 @@ public final class AclCommands {
     }
 
     /**
-     * Returns the command names that ACL rules may use. If the state machine declares no commands, any name is
+     * Returns the command names that ACL rules may use, which apply in all groups. If the state machine declares no commands, any name is
      * accepted.
      */
     private KnownCommandNames knownCommandNames(GroupChannel client) {
         boolean isOpen = client.context().machine().commands().specs().isEmpty();
-        return KnownCommandNames.of(catalog.apply(client).all(), isOpen);
+        List<CommandSpec> specs = new ArrayList<>(catalog.apply(client).all());
+        specs.addAll(client.context().group().commandsOfOtherKinds());
+        return KnownCommandNames.of(specs, isOpen);
     }
 
     // ---- subcommands that change users through the log
