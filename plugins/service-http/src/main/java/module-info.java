@@ -22,6 +22,7 @@ module dev.huck.service.http {
     provides dev.huck.raft.api.spi.Protocol with
             dev.huck.service.http.server.HttpProtocol;
     provides dev.huck.service.http.ResourceProvider with
+            dev.huck.service.http.console.ConsoleResources,
             dev.huck.service.http.operations.OperationsResources,
             dev.huck.service.http.page.StatusPageResources;
 }

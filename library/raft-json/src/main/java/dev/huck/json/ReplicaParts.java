@@ -54,7 +54,7 @@ final class ReplicaParts {
 
         @Override
         public List<String> columns() {
-            return List.of("time", "index", "caller", "method", "arguments", "error");
+            return List.of("index", "time", "caller", "method", "arguments", "error");
         }
 
         @Override
@@ -80,14 +80,14 @@ final class ReplicaParts {
                     Long.toString(failure.number()),
                     0,
                     List.of(
-                            Json.of(failure.time()),
                             Json.of(failure.index()),
+                            Json.of(failure.time()),
                             Json.of(failure.isTimer() ? "(timer)" : envelope.user()),
                             Json.of(method == null ? call.name() : method.javaName()),
                             method != null && failure.isWhole()
                                     ? method.parameters().describeArguments(call)
                                     : Json.of(method == null ? null : "(too long to keep)"),
-                            Json.of(failure.error())));
+                            Json.of(failure.error().lines().findFirst().orElse(""))));
         }
 
         @Override
@@ -95,8 +95,14 @@ final class ReplicaParts {
             return records.failures().stream()
                     .filter(failure -> idOf(failure).equals(id))
                     .findFirst()
-                    .map(failure -> whole(rowOf(failure)))
+                    .map(this::withAllLines)
                     .orElse(null);
+        }
+
+        private Json withAllLines(ReplicaRecords.Failure failure) {
+            List<Json> cells = new ArrayList<>(rowOf(failure).cells());
+            cells.set(cells.size() - 1, Json.of(failure.error().lines().toList()));
+            return Json.object(columns(), cells);
         }
     }
 

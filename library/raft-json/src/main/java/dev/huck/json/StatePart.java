@@ -20,7 +20,7 @@ interface StatePart {
     interface Json {
         void writeTo(OutputStream out) throws IOException;
 
-        /** @param value a number, a boolean or a text */
+        /** @param value a value of a class of the JDK */
         static Json of(@Nullable Object value) {
             return out -> out.write(ValueCodec.JSON.writeValueAsBytes(value));
         }

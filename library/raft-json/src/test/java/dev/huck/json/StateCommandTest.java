@@ -380,7 +380,7 @@ class StateCommandTest {
         assertTrue(open(client, "@failures", failures.get(1).get(0)).length() < 3_000);
         String bug = open(client, "@failures", failures.get(2).get(0));
         assertTrue(bug.contains("\"method\":\"fail\",\"arguments\":{\"reason\":\"a bug\",\"isFault\":true}"), bug);
-        assertTrue(bug.contains("IllegalStateException: a bug\\nat ") && bug.contains("Queue.fail("), bug);
+        assertTrue(bug.contains("IllegalStateException: a bug\",\"at ") && bug.contains("Queue.fail("), bug);
         IntStream.range(0, 120)
                 .mapToObj(i -> client.send("fail", i, true).toCompletableFuture())
                 .toList()

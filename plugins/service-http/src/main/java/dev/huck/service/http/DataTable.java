@@ -31,7 +31,7 @@ public final class DataTable {
     private String next = "";
     private Optional<Progress> progress = Optional.empty();
 
-    private record Row(String item, String filter, List<DataCell> cells) {}
+    private record Row(String item, String filter, String view, List<DataCell> cells) {}
 
     private record Progress(long examined, long total) {}
 
@@ -63,7 +63,7 @@ public final class DataTable {
      * @return this table
      */
     public DataTable row(String item, List<DataCell> cells) {
-        rows.add(new Row(item, "", List.copyOf(cells)));
+        rows.add(new Row(item, "", "", List.copyOf(cells)));
         return this;
     }
 
@@ -86,7 +86,19 @@ public final class DataTable {
      * @return this table
      */
     public DataTable directory(String filter, List<DataCell> cells) {
-        rows.add(new Row("", filter, List.copyOf(cells)));
+        rows.add(new Row("", filter, "", List.copyOf(cells)));
+        return this;
+    }
+
+    /**
+     * Adds a row that leads to another view.
+     *
+     * @param view the id of that view
+     * @param cells the text for each column
+     * @return this table
+     */
+    public DataTable link(String view, String... cells) {
+        rows.add(new Row("", "", view, Arrays.stream(cells).map(DataCell::uncut).toList()));
         return this;
     }
 
@@ -243,6 +255,9 @@ public final class DataTable {
             List<String> digests = row.cells().stream().map(DataCell::digest).toList();
             if (!digests.stream().allMatch(String::isEmpty)) {
                 writeStrings(json, "digests", digests);
+            }
+            if (!row.view().isEmpty()) {
+                json.writeStringField("view", row.view());
             }
             if (!row.filter().isEmpty()) {
                 json.writeStringField("filter", row.filter());

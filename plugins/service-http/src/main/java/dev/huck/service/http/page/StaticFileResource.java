@@ -38,6 +38,9 @@ final class StaticFileResource implements Resource {
         "/confirm.js",
         "/data.js",
         "/rows.js",
+        "/calls.js",
+        "/form.js",
+        "/calls.css",
         "/changes.js",
         "/words.js"
     };

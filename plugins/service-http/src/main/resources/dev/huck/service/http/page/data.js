@@ -34,8 +34,8 @@ let nextCursor = '';
 const sleep = (millis) => new Promise((resolve) => setTimeout(resolve, millis));
 const isForbidden = (problem) => problem.status === 401 || problem.status === 403;
 
-function request({ view = '', filter = '', item = '', cursor = '', cell = '', part = '' }, signal) {
-  const query = new URLSearchParams({ view, filter, item, cursor, cell, part });
+function request({ view = '', filter = '', item = '', cursor = '', cell = '', part = '', shown = '' }, signal) {
+  const query = new URLSearchParams({ view, filter, item, cursor, cell, part, shown });
   if (String(query).length <= MAX_QUERY_LENGTH) return source.json(`${path}?${query}`, { signal });
   return source.json(`${path}?${new URLSearchParams({ view })}`, { method: 'POST', body: query, signal });
 }
@@ -58,7 +58,7 @@ function showViews() {
 
 async function readViews(signal) {
   if (Date.now() - viewsTime < VIEWS_REFRESH_MILLIS) return;
-  ({ views } = await request({}, signal));
+  ({ views } = await request({ shown: place.view }, signal));
   viewsTime = Date.now();
   showViews();
 }
@@ -178,6 +178,7 @@ async function follow() {
 }
 
 function show(params) {
+  if (params.get('view') !== place.view) viewsTime = 0; // The choice of views may depend on the one that is shown.
   place = Object.fromEntries(params);
   byId('filter').value = place.filter ?? '';
   const isOpened = Boolean(place.item || place.cell);
@@ -238,7 +239,7 @@ addTab({
 });
 
 listenToRows(
-  ({ item, filter, cells }) => (filter ? go('data', { view: place.view, filter }) : descend({ item, name: cells[0] || '(empty name)' })),
+  ({ item, filter, view, cells }) => (filter || view ? go('data', { view: view ?? place.view, filter }) : descend({ item, name: cells[0] || '(empty name)' })),
   ({ cursor, digests, cells }, i, column) => descend({ item: place.item, cursor, cell: digests[i], name: [place.name, i ? `${column} of ${cells[0]}` : column].filter(Boolean).join(': ') }),
 );
 byId('next').addEventListener('click', () => turnPage(true));

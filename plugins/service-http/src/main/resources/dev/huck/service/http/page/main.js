@@ -3,6 +3,7 @@
 import { listenToChanges, manage, showChanges } from './changes.js';
 import { listenToCharts, offerCharts, showCharts } from './charts.js';
 import './data.js';
+import './calls.js';
 import { showGroups } from './groups.js';
 import { listenToHistory, showHistory } from './history.js';
 import { showMembers } from './members.js';

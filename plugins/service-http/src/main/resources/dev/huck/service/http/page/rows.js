@@ -31,10 +31,10 @@ export function showRows(columns, rows) {
     columns.forEach((column, i) => setText(row.cells[i], column));
   }
   resize(body.rows, rows.length, () => body.insertRow());
-  rows.forEach(({ item, filter, cells, digests }, at) => {
+  rows.forEach(({ item, filter, view, cells, digests }, at) => {
     const row = body.rows[at];
     resize(row.cells, cells.length, () => row.insertCell());
-    cells.forEach((text, i) => showCell(row.cells[i], text, columns[i] ?? '', i === 0 && Boolean(item || filter), Boolean(digests?.[i])));
+    cells.forEach((text, i) => showCell(row.cells[i], text, columns[i] ?? '', i === 0 && Boolean(item || filter || view), Boolean(digests?.[i])));
   });
 }
 
