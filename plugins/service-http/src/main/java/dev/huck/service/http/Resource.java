@@ -74,6 +74,25 @@ public interface Resource {
     }
 
     /**
+     * Whether a link, a frame or a script element on another site may cause a read-only request. That site can't read the
+     * response, but it can notice whether and when the request succeeds.
+     *
+     * @return true by default
+     */
+    default boolean allowsLinks() {
+        return true;
+    }
+
+    /**
+     * Whether the pages whose origins the operator has listed in {@code HUCK_HTTP_ORIGINS} may use all methods of this resource.
+     *
+     * @return false by default
+     */
+    default boolean allowsNamedOrigins() {
+        return false;
+    }
+
+    /**
      * Returns the Raft group to which {@link Request#client} sends the commands of a request. The request is refused with
      * status 404 if the group does not exist, and with 403 if its user may not run {@code RAFT GROUP USE} for the group.
      * Not called for a resource that {@linkplain #isOpen is open}.

@@ -21,11 +21,28 @@ public final class ServerSentEvent {
      * @return the bytes, read-only
      */
     public static ByteBuffer of(@Nullable String id, String name, String data) {
+        return event(id, name, data);
+    }
+
+    /**
+     * Encodes an event without a type, which browsers deliver to {@code onmessage}.
+     *
+     * @param id the id that a browser sends as {@code Last-Event-ID} when it reconnects
+     * @param data any text
+     * @return the bytes, read-only
+     */
+    public static ByteBuffer of(String id, String data) {
+        return event(id, null, data);
+    }
+
+    private static ByteBuffer event(@Nullable String id, @Nullable String name, String data) {
         StringBuilder text = new StringBuilder(data.length() + 64);
         if (id != null) {
             text.append("id: ").append(id).append('\n');
         }
-        text.append("event: ").append(name).append('\n');
+        if (name != null) {
+            text.append("event: ").append(name).append('\n');
+        }
         for (String line : LINE_BREAK.split(data, -1)) {
             text.append("data: ").append(line).append('\n');
         }

@@ -41,7 +41,7 @@ final class OpenApiDocument {
         }
         ValueType events = service.events();
         if (events != null) {
-            paths.put("/feed", object("get", feed(events)));
+            paths.put(FeedResource.PATH, object("get", feed(events)));
         }
         return object(
                 "openapi", "3.1.1",
@@ -146,12 +146,17 @@ final class OpenApiDocument {
         return response(
                 "The call has failed. After 503 it was not executed, and after 504 it may have been.",
                 Problem.MEDIA_TYPE,
-                schemas.named(Problem.class, "HuckProblem", () -> {
-                    Map<String, Object> properties = problemProperties();
-                    properties.put("parameter", text("The parameter that is wrong."));
-                    properties.put("pointer", text("The JSON Pointer of the part that is wrong."));
-                    return object("type", "object", "properties", properties, "required", PROBLEM_MEMBERS);
-                }));
+                problem());
+    }
+
+    private Map<String, Object> problem() {
+        return schemas.named(Problem.class, "HuckProblem", () -> {
+            Map<String, Object> properties = problemProperties();
+            properties.put("parameter", text("The parameter that is wrong."));
+            properties.put("pointer", text("The JSON Pointer of the part that is wrong."));
+            properties.put("resumeAfter", text("The nearest position after which the feed can be read."));
+            return object("type", "object", "properties", properties, "required", PROBLEM_MEMBERS);
+        });
     }
 
     private static Map<String, Object> problemProperties() {
@@ -201,21 +206,18 @@ final class OpenApiDocument {
     /** OpenAPI 3.1 can't describe a stream's items, so the schema is that of one event's data, as generators expect. */
     private Map<String, Object> feed(ValueType events) {
         Map<String, Object> event = schemas.named(ServiceModel.class, "HuckEvent", () -> schemas.of(events));
+        Map<String, Object> position = object("type", "string", "pattern", "^[0-9]{1,19}$");
+        Map<String, Object> after = object("name", FeedResource.AFTER, "in", "query", "schema", position);
+        after.put("description", "The id of the event after which the stream begins, or 0. By default it begins now.");
+        Map<String, Object> stream = response(
+                "Server-sent events, each with its JSON as the data. An event named error has a problem, and ends the stream.",
+                "text/event-stream",
+                object("anyOf", List.of(event, problem())));
         return object(
                 "operationId", uniqueId("followFeed"),
                 "summary", "Follows the service's events.",
                 "parameters",
-                        List.of(header(
-                                "Last-Event-ID",
-                                "The id of the event after which the stream continues.",
-                                object("type", "string"))),
-                "responses",
-                        object(
-                                "200",
-                                        response(
-                                                "Server-sent events, each with its JSON as the data.",
-                                                "text/event-stream",
-                                                event),
-                                "default", otherErrors()));
+                        List.of(after, header(FeedResource.LAST_EVENT_ID, "Replaces the parameter after.", position)),
+                "responses", object("200", stream, "default", otherErrors()));
     }
 }

@@ -13,6 +13,12 @@ final class OpenApiResource extends ServiceResource {
         super(models);
     }
 
+    /** The document has no data. Without TLS, a browser's address bar can't be told from another site's frame. */
+    @Override
+    public boolean allowsLinks() {
+        return true;
+    }
+
     @Override
     public CompletionStage<Response> answer(Request request) {
         return withModel(request, model -> CompletableFuture.completedFuture(Response.of(200, JSON, model.document())));

@@ -8,6 +8,7 @@ public final class ServiceApi {
     private final ServiceModels models = new ServiceModels();
     private final Resource calls = new CallResource(models);
     private final Resource document = new OpenApiResource(models);
+    private final Resource feed = new FeedResource(models);
 
     /** Creates the resources of one node. */
     public ServiceApi() {}
@@ -25,6 +26,7 @@ public final class ServiceApi {
         }
         return switch (rest) {
             case OpenApiResource.PATH -> document;
+            case FeedResource.PATH -> feed;
             default -> null;
         };
     }

@@ -32,6 +32,16 @@ abstract class ServiceResource implements Resource {
         return Problem.of(plain).toResponse();
     }
 
+    @Override
+    public boolean allowsLinks() {
+        return false;
+    }
+
+    @Override
+    public final boolean allowsNamedOrigins() {
+        return true;
+    }
+
     /** Asks the group for its present description, which also checks the request's login, and then answers with the model. */
     final CompletionStage<Response> withModel(Request request, Function<ServiceModel, CompletionStage<Response>> next) {
         String group = group(request);

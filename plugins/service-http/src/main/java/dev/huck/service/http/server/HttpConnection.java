@@ -323,7 +323,7 @@ final class HttpConnection implements ByteHandler {
             return;
         }
         boolean isStream = answer.source() != null;
-        codec.write(head, answer, keepAlive && !isStream, connection::write);
+        codec.write(head, NamedOrigins.allowReading(head, answer), keepAlive && !isStream, connection::write);
         if (isStream ? head.method().equals(HttpMethod.HEAD) : !keepAlive) {
             connection.close();
             end();

@@ -51,6 +51,7 @@ public final class HttpProtocol implements Protocol {
 
     @Override
     public void transportStarted(Gateway gateway) {
+        var unused = NamedOrigins.all(); // An invalid list stops the start, instead of failing each request.
         history.start(gateway::node);
     }
 

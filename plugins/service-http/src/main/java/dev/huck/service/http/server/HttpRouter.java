@@ -134,6 +134,12 @@ final class HttpRouter {
                 return true;
             }
 
+            /** A browser's preflight request gets such a response. */
+            @Override
+            public boolean allowsNamedOrigins() {
+                return true;
+            }
+
             @Override
             public boolean changes(String method) {
                 return false;

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class OriginCheck {
     private static final Response CROSS_SITE_REFUSAL = Response.text(
             403,
-            "pages of other sites may not use this node. A proxy must pass on the browser's Host header"
+            "pages of other sites may not use this node, except for its API if " + NamedOrigins.VARIABLE
+                    + " lists their origin. A proxy must pass on the browser's Host header"
                     + " (nginx: proxy_set_header Host $http_host)");
 
     /**
@@ -34,24 +35,11 @@ final class OriginCheck {
 
     private OriginCheck() {}
 
-    /**
-     * Returns the response that refuses a request, or null if the request is allowed. Read-only requests may come from a
-     * link on another site.
-     */
+    /** Returns the response that refuses a request, or null if the request is allowed. */
     static @Nullable Response refusal(IncomingHttpRequest request, ByteConnection connection) {
-        HttpHeaders headers = request.head().headers();
-        boolean modifiesState = request.resource().changes(request.method());
-        String host = headers.get(HttpHeaderNames.HOST, "");
-        String origin = headers.get(HttpHeaderNames.ORIGIN);
-        // The browser's own comparison also holds behind a proxy that replaces the Host header.
-        boolean isSameOrigin = "same-origin".equals(headers.get(FETCH_SITE));
-        if (origin != null
-                && !isSameOrigin
-                && !isOriginOf(host, origin)
-                && (modifiesState || !mayRead(origin, request, connection))) {
-            return CROSS_SITE_REFUSAL;
-        }
-        if (modifiesState && mayComeFromAnotherSite(headers, host)) {
+        String host = request.head().headers().get(HttpHeaderNames.HOST, "");
+        boolean isFromNamedOrigin = request.resource().allowsNamedOrigins() && NamedOrigins.hasSent(request.head());
+        if (!isFromNamedOrigin && isForbiddenCrossSite(request, host, connection)) {
             return CROSS_SITE_REFUSAL;
         }
         // Browsers always send a Host header; simple health checks may omit it.
@@ -63,6 +51,19 @@ final class OriginCheck {
                             + HOST_NAMES_VARIABLE);
         }
         return null;
+    }
+
+    private static boolean isForbiddenCrossSite(IncomingHttpRequest request, String host, ByteConnection connection) {
+        HttpHeaders headers = request.head().headers();
+        boolean allowsLinks =
+                request.resource().allowsLinks() && !request.resource().changes(request.method());
+        String origin = headers.get(HttpHeaderNames.ORIGIN);
+        // The browser's own comparison also holds behind a proxy that replaces the Host header.
+        boolean isSameOrigin = "same-origin".equals(headers.get(FETCH_SITE));
+        if (origin != null && !isSameOrigin && !isOriginOf(host, origin)) {
+            return !allowsLinks || !mayRead(origin, request, connection);
+        }
+        return !allowsLinks && mayComeFromAnotherSite(headers, host);
     }
 
     private static boolean mayRead(String origin, IncomingHttpRequest request, ByteConnection connection) {
