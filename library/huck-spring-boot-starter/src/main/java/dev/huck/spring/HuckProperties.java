@@ -37,6 +37,7 @@ final class HuckProperties {
     static final String CLIENT_USERNAME = CLIENT + "username";
     static final String CLIENT_PASSWORD = CLIENT + "password";
     static final String CLIENT_SSL_BUNDLE = CLIENT + "ssl-bundle";
+    static final List<String> HTTP = List.of("huck.http.names", "huck.http.origins");
     private static final String TIMEOUT = "huck.timeout";
 
     /** Proxies need a node that forwards, and that is never opened again. The other options serve Redis's clients. */
@@ -88,6 +89,7 @@ final class HuckProperties {
                 CLIENT_USERNAME,
                 CLIENT_PASSWORD,
                 CLIENT_SSL_BUNDLE));
+        names.addAll(HTTP);
         return names;
     }
 
@@ -123,7 +125,7 @@ final class HuckProperties {
 
     /** Returns a property's value. An empty value counts as unset, except for a secret or a TLS file, which must not vanish by accident. */
     Optional<String> text(String name) {
-        String text = name.equals(CLIENT_NODES) || name.equals(NODE + "join")
+        String text = name.equals(CLIENT_NODES) || name.equals(NODE + "join") || HTTP.contains(name)
                 ? String.join(
                         ",", binder.bind(name, Bindable.listOf(String.class)).orElseGet(List::of))
                 : binder.bind(name, String.class).orElse(null);

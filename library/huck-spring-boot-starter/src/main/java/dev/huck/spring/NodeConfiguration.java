@@ -15,6 +15,7 @@ import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 
@@ -53,6 +54,12 @@ final class NodeConfiguration {
     }
 
     @Bean
+    HttpSettings huckHttpSettings(HuckProperties properties) {
+        return new HttpSettings(properties);
+    }
+
+    @Bean
+    @DependsOn("huckHttpSettings")
     Node huckNode(Options options, NodeProgram program, ServiceGroups groups) throws InterruptedException {
         isNewNode = !NodeWatcher.hasData(options.directory());
         Node node = Node.open(options, program::newDefaultMachine);

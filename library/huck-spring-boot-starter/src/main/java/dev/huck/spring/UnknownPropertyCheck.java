@@ -50,9 +50,10 @@ final class UnknownPropertyCheck {
         }
     }
 
-    /** Removes the index of an address list, and the differences that Spring's relaxed binding ignores. */
+    /** Removes the index of a list, and the differences that Spring's relaxed binding ignores. */
     private static String normalize(String name) {
-        String bare = name.replaceFirst("(?i)(join|[._]client[._]nodes)(\\[\\d+]|_\\d+_?)$", "$1");
+        String bare = name.replaceFirst(
+                "(?i)(join|[._]client[._]nodes|[._]http[._](?:names|origins))(\\[\\d+]|_\\d+_?)$", "$1");
         return bare.contains(".")
                 ? bare.replaceAll("[-_]", "").toLowerCase(Locale.ROOT)
                 : bare.toUpperCase(Locale.ROOT);
