@@ -722,11 +722,12 @@
   </build>
 
   <profiles>
-    <!-- Other Raft libraries are downloaded only with this profile, for the comparison benchmark. -->
+    <!-- Other Raft libraries and Spring MVC are downloaded only with this profile, for the benchmarks that compare with them. -->
     <profile>
       <id>peers</id>
       <modules>
         <module>bench/peers</module>
+        <module>bench/http</module>
       </modules>
     </profile>
     <!-- Modules that are built only for their tests and checks, and are left out when tests are skipped. -->

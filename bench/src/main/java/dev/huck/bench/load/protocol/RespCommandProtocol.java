@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 
 /** Encodes one RESP command again and again, with another key number each time. */
 public final class RespCommandProtocol implements LoadProtocol {
-    private static final int DIGITS = 12;
+    static final int DIGITS = 12;
     /** The placeholder for the key number, which must occur once in a command. */
     public static final String NUMBER = "0".repeat(DIGITS);
 

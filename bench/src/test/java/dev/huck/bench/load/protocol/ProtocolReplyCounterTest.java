@@ -15,6 +15,8 @@ class ProtocolReplyCounterTest {
     private static final byte[] CREATED =
             ascii("HTTP/1.1 201 Created\r\nindex: 7\r\ncontent-length: 12\r\nterm: 1\r\n\r\nHTTP\r\n\r\n-end");
     private static final byte[] EMPTY = ascii("HTTP/1.1 204 No Content\r\ncontent-length: 0\r\n\r\n");
+    private static final byte[] CHUNKED =
+            ascii("HTTP/1.1 200 \r\nTransfer-Encoding: chunked\r\n\r\nA\r\n0\r\n\r\n12345\r\n1\r\nx\r\n0\r\n\r\n");
     private static final byte[] UNKNOWN =
             ascii("HTTP/1.1 504 Gateway Timeout\r\ncontent-length: 3\r\nconnection: keep-alive\r\n\r\nwhy");
 
@@ -31,7 +33,7 @@ class ProtocolReplyCounterTest {
 
     @Test
     void httpResponsesAreCountedHoweverTheirBytesAreSplit() throws IOException {
-        check(HttpResponseCounter::new, List.of(CREATED, EMPTY, UNKNOWN, CREATED), "HTTP status 504");
+        check(HttpResponseCounter::new, List.of(CREATED, CHUNKED, EMPTY, UNKNOWN, CREATED), "HTTP status 504");
     }
 
     @Test
