@@ -14,7 +14,10 @@ import java.util.concurrent.CompletionStage;
 /** Calls a method, by sending its command with the request's client. So the node checks rights, and forwards, as it does for RESP. */
 final class CallResource extends ServiceResource {
     static final String PATH = "/call/";
-    static final int MAX_BODY_BYTES = 16 << 20;
+
+    /** A body is copied several times on its way into a command, so a small heap gets a lower limit. */
+    static final int MAX_BODY_BYTES =
+            (int) Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 32);
 
     private static final Set<String> METHODS = Collections.unmodifiableSet(new LinkedHashSet<>(List.of("GET", "POST")));
 

@@ -22,7 +22,7 @@ final class JsonTree {
     static final int MAX_DEPTH = 128;
 
     /** A tree takes up to 100 bytes for a value of two bytes, so the length of a body is not enough of a limit. */
-    static final int MAX_VALUES = 1_000_000;
+    static final int MAX_VALUES = (int) Math.min(1_000_000, Runtime.getRuntime().maxMemory() / 512);
 
     /** Keeps no table of names, which clients could fill, and leaves the limits to this package. */
     static final JsonFactory FACTORY = JsonFactory.builder()

@@ -17,6 +17,7 @@ import java.time.YearMonth;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
 import java.util.Base64;
 import java.util.Locale;
 import java.util.Set;
@@ -70,10 +71,13 @@ enum Scalar implements ValueType {
     static final String NUMBER_SYNTAX = INTEGER_SYNTAX + "(\\.[0-9]+)?([eE][-+]?[0-9]+)?";
 
     /** The limit of typed services. Parsing a much longer number would block the thread. */
-    static final int MAX_NUMBER_LENGTH = 10_000;
+    private static final int MAX_NUMBER_LENGTH = 10_000;
 
     private static final Pattern NUMBER_PATTERN = Pattern.compile(NUMBER_SYNTAX);
     private static final Pattern UUID_PATTERN = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+
+    /** Jackson's format, which differs from the JDK's outside the years 1000 to 9999. */
+    private static final DateTimeFormatter YEAR_MONTH_FORMAT = DateTimeFormatter.ofPattern("u-MM", Locale.ROOT);
 
     final Json json;
 
@@ -152,7 +156,7 @@ enum Scalar implements ValueType {
                 case LOCAL_TIME -> LocalTime.parse(text);
                 case OFFSET_TIME -> OffsetTime.parse(text);
                 case MONTH_DAY -> MonthDay.parse(text);
-                case YEAR_MONTH -> YearMonth.parse(text);
+                case YEAR_MONTH -> YearMonth.parse(text, YEAR_MONTH_FORMAT);
                 case YEAR -> isInteger(text) ? Year.of(Integer.parseInt(text)) : null;
                 case ZONE_ID -> ZoneId.of(text);
                 case ZONE_OFFSET -> ZoneOffset.of(text);

@@ -1,5 +1,7 @@
 package dev.huck.service.http.api;
 
+import dev.huck.raft.api.Groups;
+import dev.huck.raft.api.Node;
 import dev.huck.service.http.Resource;
 import org.jspecify.annotations.Nullable;
 
@@ -10,17 +12,32 @@ public final class ServiceApi {
     private final Resource document = new OpenApiResource(models);
     private final Resource feed = new FeedResource(models);
 
-    /** Creates the resources of one node. */
-    public ServiceApi() {}
+    private final Node node;
 
     /**
-     * Finds the resource for a path. Only a request shows whether the path's group exists, and runs a typed service.
+     * Creates the resources of a node.
+     *
+     * @param node the node
+     */
+    public ServiceApi(Node node) {
+        this.node = node;
+    }
+
+    /**
+     * Finds the resource for a path. Only a request shows whether a group in the path exists, and runs a typed service.
      *
      * @param path a request's decoded path
      * @return the resource, or null if no typed service has such a path
      */
     public @Nullable Resource route(String path) {
-        String rest = ServicePath.of(path).rest();
+        ServicePath split = ServicePath.of(path);
+        Resource resource = resourceAt(split.rest());
+        return resource != null && split.group().equals(Groups.DEFAULT) && models.lacksDefaultService(node)
+                ? null
+                : resource;
+    }
+
+    private @Nullable Resource resourceAt(String rest) {
         if (rest.startsWith(CallResource.PATH)) {
             return calls;
         }

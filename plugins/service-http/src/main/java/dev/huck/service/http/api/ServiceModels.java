@@ -1,11 +1,17 @@
 package dev.huck.service.http.api;
 
+import dev.huck.raft.api.Answer;
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Node;
+import dev.huck.raft.api.Result;
 import dev.huck.raft.api.admin.GroupInfo;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +26,14 @@ final class ServiceModels {
 
     private static final long UNKNOWN_GROUP = -1;
 
+    static final Command DESCRIBE = Command.of("huck.interface");
+    private static final Command LOOK_UP = Command.of("command", "info", DESCRIBE.name());
+
     private final Map<String, Entry> byGroup = new ConcurrentHashMap<>();
     private volatile long nextCleanup = System.nanoTime();
+
+    /** Null until it is known. */
+    private volatile @Nullable Boolean hasDefaultService;
 
     @SuppressWarnings("ArrayRecordComponent") // Entries are never compared.
     private record Entry(long groupId, long nanos, byte[] description, ServiceModel model) {}
@@ -31,6 +43,40 @@ final class ServiceModels {
         return group.equals(Groups.DEFAULT)
                 ? 0
                 : node.groups().find(group).map(GroupInfo::id).orElse(UNKNOWN_GROUP);
+    }
+
+    /** Whether the default group is known to run no typed service. A node that has started knows that at once. */
+    boolean lacksDefaultService(Node node) {
+        if (hasDefaultService == null) {
+            var unused = isService(node, Groups.DEFAULT, 0);
+        }
+        return Boolean.FALSE.equals(hasDefaultService);
+    }
+
+    /**
+     * Finds out whether a group may be sent {@link #DESCRIBE}. Another state machine might log any command as a write. The node asks
+     * with a client of its own, because a caller need not have the right to {@code COMMAND}.
+     *
+     * @return an answer whose result is a {@link Result.Bool}, or an error
+     */
+    CompletionStage<Answer> isService(Node node, String group, long groupId) {
+        Entry entry = byGroup.get(group);
+        Boolean known = groupId == 0 ? hasDefaultService : null;
+        if (known != null || (entry != null && entry.groupId == groupId && groupId != UNKNOWN_GROUP)) {
+            return CompletableFuture.completedFuture(Answer.of(new Result.Bool(known == null || known)));
+        }
+        Client client = groupId == 0 ? node.client() : node.groups().client(group);
+        return client.ask(LOOK_UP).thenApply(answer -> {
+            client.close();
+            if (!(answer.result() instanceof Result.Array commands)) {
+                return answer;
+            }
+            boolean isDeclared = commands.elements().stream().anyMatch(Result.Array.class::isInstance);
+            if (groupId == 0) {
+                hasDefaultService = isDeclared;
+            }
+            return Answer.of(new Result.Bool(isDeclared));
+        });
     }
 
     /** Returns null if the group must be asked for its description. */

@@ -1,7 +1,5 @@
 package dev.huck.service.http.api;
 
-import dev.huck.raft.api.Answer;
-import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
 import dev.huck.service.http.Request;
 import dev.huck.service.http.Resource;
@@ -13,8 +11,6 @@ import java.util.function.Function;
 /** A resource of the typed service in the group that the request's path names. All its errors are {@link Problem}s. */
 abstract class ServiceResource implements Resource {
     static final String JSON = "application/json";
-
-    private static final Command DESCRIBE = Command.of("huck.interface");
 
     final ServiceModels models;
 
@@ -46,25 +42,22 @@ abstract class ServiceResource implements Resource {
     final CompletionStage<Response> withModel(Request request, Function<ServiceModel, CompletionStage<Response>> next) {
         String group = group(request);
         long groupId = ServiceModels.idOf(request.node(), group);
-        return request.client().ask(DESCRIBE).thenCompose(answer -> {
-            if (!(answer.result() instanceof Result.Bulk description)) {
-                return completed(isRefusal(answer) ? Problem.of(answer) : noService(group, ""));
-            }
-            ServiceModel model;
-            try {
-                model = models.update(request.node(), group, groupId, description.bytes());
-            } catch (IllegalArgumentException e) {
-                return completed(noService(group, " that this node understands: " + e.getMessage()));
-            }
-            return next.apply(model);
-        });
-    }
-
-    /** Whether the node has refused the command, as opposed to a state machine that does not know it. */
-    private static boolean isRefusal(Answer answer) {
-        return answer.result() instanceof Result.Error error
-                && Response.error(answer).status() != 400
-                && !error.message().startsWith("ERR ");
+        return models.isService(request.node(), group, groupId)
+                .thenCompose(isService -> isService.result().equals(new Result.Bool(true))
+                        ? request.client().ask(ServiceModels.DESCRIBE)
+                        : CompletableFuture.completedFuture(isService))
+                .thenCompose(answer -> {
+                    if (!(answer.result() instanceof Result.Bulk description)) {
+                        return completed(answer.result().isError() ? Problem.of(answer) : noService(group, ""));
+                    }
+                    ServiceModel model;
+                    try {
+                        model = models.update(request.node(), group, groupId, description.bytes());
+                    } catch (IllegalArgumentException e) {
+                        return completed(noService(group, " that this node understands: " + e.getMessage()));
+                    }
+                    return next.apply(model);
+                });
     }
 
     private static Problem noService(String group, String reason) {

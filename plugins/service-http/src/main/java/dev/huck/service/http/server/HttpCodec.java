@@ -8,12 +8,14 @@ import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.AsciiString;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -30,6 +32,14 @@ final class HttpCodec {
     private static final DateTimeFormatter HTTP_DATE = DateTimeFormatter.ofPattern(
                     "EEE, dd MMM uuuu HH:mm:ss 'GMT'", Locale.US)
             .withZone(ZoneOffset.UTC);
+
+    private static final AsciiString CONTENT_TYPE_OPTIONS = AsciiString.cached("x-content-type-options");
+    private static final AsciiString NO_SNIFF = AsciiString.cached("nosniff");
+
+    /** Formatting the date takes longer than the rest of a short response, so it is done once a second. */
+    private static volatile FormattedDate latestDate = new FormattedDate(0, AsciiString.EMPTY_STRING);
+
+    private record FormattedDate(long second, AsciiString text) {}
 
     private final EmbeddedChannel channel = new EmbeddedChannel(
             new HttpRequestDecoder(new HttpDecoderConfig()
@@ -65,8 +75,10 @@ final class HttpCodec {
                 HttpVersion.HTTP_1_1,
                 HttpResponseStatus.valueOf(reply.status()),
                 isHead ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(reply.body()));
-        response.headers().set(HttpHeaderNames.CACHE_CONTROL, "no-store").set("x-content-type-options", "nosniff");
-        response.headers().set(HttpHeaderNames.DATE, HTTP_DATE.format(Instant.now()));
+        response.headers()
+                .add(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
+                .add(CONTENT_TYPE_OPTIONS, NO_SNIFF)
+                .add(HttpHeaderNames.DATE, date());
         if (reply.source() == null
                 && reply.status() != HttpResponseStatus.NO_CONTENT.code()
                 && reply.status() != HttpResponseStatus.NOT_MODIFIED.code()) {
@@ -75,6 +87,16 @@ final class HttpCodec {
         reply.headers().forEach((name, value) -> response.headers().set(name, value));
         HttpUtil.setKeepAlive(response.headers(), request.protocolVersion(), keepAlive);
         write(response, out);
+    }
+
+    private static AsciiString date() {
+        long second = System.currentTimeMillis() / 1000;
+        FormattedDate date = latestDate;
+        if (date.second != second) {
+            date = new FormattedDate(second, new AsciiString(HTTP_DATE.format(Instant.ofEpochSecond(second))));
+            latestDate = date;
+        }
+        return date.text;
     }
 
     private void write(FullHttpResponse response, Consumer<ByteBuffer> out) {

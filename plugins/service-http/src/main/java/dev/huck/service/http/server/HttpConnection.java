@@ -37,6 +37,10 @@ final class HttpConnection implements ByteHandler {
     /** An upload may take any time, as long as this many bytes arrive within each request timeout. */
     private static final int MIN_UPLOAD_PROGRESS_BYTES = 4 << 10;
 
+    private static final Response NO_ROOM = Response.text(
+                    503, "BUSY the long bodies of other requests have used up this node's memory; nothing was done")
+            .with("retry-after", "1");
+
     private final ByteConnection connection;
     private final HttpRouter resources;
     private final HttpAuthenticator authenticator;
@@ -159,6 +163,9 @@ final class HttpConnection implements ByteHandler {
     private void end() {
         if (!isClosed) {
             isClosed = true;
+            if (pendingRequest != null) {
+                pendingRequest.bodyBuffer().release();
+            }
             cancelTimeout.run();
             codec.close();
         }
@@ -192,8 +199,11 @@ final class HttpConnection implements ByteHandler {
             recentBodyBytes += content.content().readableBytes();
             if (content.decoderResult().isFailure()) {
                 refuse(current, Response.text(400, "the request's body is not valid"));
-            } else if (!current.appendBody(content.content())) {
+            } else if (content.content().readableBytes()
+                    > current.resource().longestBody() - current.bodyBuffer().length()) {
                 refuse(current, tooLong(current.resource()));
+            } else if (!current.bodyBuffer().append(content.content())) {
+                refuse(current, NO_ROOM);
             } else if (part instanceof LastHttpContent) {
                 pendingRequest = null;
                 hasProgressed = true;
@@ -214,7 +224,9 @@ final class HttpConnection implements ByteHandler {
             refuse(head, Response.text(400, "this is not a valid request, or its headers are longer than 8 KiB"));
             return;
         }
-        if (!head.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING).stream().allMatch("chunked"::equalsIgnoreCase)) {
+        if (head.headers().contains(HttpHeaderNames.TRANSFER_ENCODING)
+                && !head.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING).stream()
+                        .allMatch("chunked"::equalsIgnoreCase)) {
             refuse(head, Response.text(501, "the only Transfer-Encoding that this node understands is chunked"));
             return;
         }
@@ -295,6 +307,7 @@ final class HttpConnection implements ByteHandler {
     }
 
     private void finish(IncomingHttpRequest current, CompletableFuture<Response> result) {
+        current.bodyBuffer().release();
         StreamSource streamSource = null;
         try {
             Response answer = result.join();

@@ -14,6 +14,8 @@ import java.util.ServiceLoader;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,21 +26,24 @@ final class HttpRouter {
     private static final String PLACEHOLDER = "{name}";
 
     /** The resources, ordered by descending path length, so that the longest match wins. */
-    private final List<Map.Entry<String, Resource>> byPath;
+    private final List<Mapping> mappings;
 
-    private final ServiceApi serviceApi = new ServiceApi();
+    private final Function<String, @Nullable Resource> fallback;
     private final Route notFound;
 
     /**
      * Creates the routing table.
      *
      * @param byPath the resources by path, in the format of {@link ResourceProvider#open}
+     * @param fallback returns the resource for a path that none of those has, or null
      */
-    HttpRouter(Map<String, Resource> byPath) {
-        this.byPath = byPath.entrySet().stream()
+    HttpRouter(Map<String, Resource> byPath, Function<String, @Nullable Resource> fallback) {
+        this.fallback = fallback;
+        this.mappings = byPath.entrySet().stream()
                 .sorted(Comparator.comparingInt((Map.Entry<String, Resource> each) ->
                                 -each.getKey().length())
                         .thenComparing(Map.Entry::getKey))
+                .map(each -> Mapping.of(each.getKey(), each.getValue()))
                 .toList();
         Response nothing =
                 Response.text(404, "there is nothing here; try " + String.join(", ", new TreeSet<>(byPath.keySet())));
@@ -64,7 +69,7 @@ final class HttpRouter {
                 log.error("the resources of {} can't be served", each.type().getName(), e);
             }
         }
-        return new HttpRouter(all);
+        return new HttpRouter(all, new ServiceApi(node)::route);
     }
 
     private static List<ServiceLoader.Provider<ResourceProvider>> providers() {
@@ -81,27 +86,49 @@ final class HttpRouter {
 
     /** Returns the route to the matching resource, or to a fixed response for an unknown path or method. */
     Route route(String method, String path) {
-        for (Map.Entry<String, Resource> each : byPath) {
-            String own = withSegmentOf(path, each.getKey());
-            int end = each.getKey().endsWith(WILDCARD_SUFFIX) ? own.length() - WILDCARD_SUFFIX.length() : own.length();
-            boolean isBelow = end < own.length() && path.length() > end && path.charAt(end) == '/';
-            if (path.startsWith(own.substring(0, end)) && (path.length() == end || isBelow)) {
-                return new Route(forMethod(each.getValue(), method), path.substring(end));
+        for (Mapping each : mappings) {
+            int end = each.match(path);
+            if (end >= 0) {
+                return new Route(forMethod(each.resource, method), path.substring(end));
             }
         }
         // A program's own resources come first, even one with a wildcard.
-        Resource ofService = serviceApi.route(path);
+        Resource ofService = fallback.apply(path);
         return ofService == null ? notFound : new Route(forMethod(ofService, method), "");
     }
 
-    /** Replaces the placeholder in a resource's path by the segment that the request's path has in that place. */
-    private static String withSegmentOf(String path, String pattern) {
-        int start = pattern.indexOf(PLACEHOLDER);
-        if (start < 0 || path.length() <= start) {
-            return pattern;
+    /**
+     * A resource with the parts of its path.
+     *
+     * @param afterPlaceholder null if the path has no placeholder
+     */
+    private record Mapping(String start, @Nullable String afterPlaceholder, boolean hasWildcard, Resource resource) {
+        static Mapping of(String pattern, Resource resource) {
+            boolean hasWildcard = pattern.endsWith(WILDCARD_SUFFIX);
+            String own = hasWildcard ? pattern.substring(0, pattern.length() - WILDCARD_SUFFIX.length()) : pattern;
+            int at = own.indexOf(PLACEHOLDER);
+            return at < 0
+                    ? new Mapping(own, null, hasWildcard, resource)
+                    : new Mapping(
+                            own.substring(0, at), own.substring(at + PLACEHOLDER.length()), hasWildcard, resource);
         }
-        int slash = path.indexOf('/', start);
-        return pattern.replace(PLACEHOLDER, path.substring(start, slash < 0 ? path.length() : slash));
+
+        /** Returns where the resource's own path ends in a request's path; -1 if that path does not match. */
+        int match(String path) {
+            if (!path.startsWith(start)) {
+                return -1;
+            }
+            int end = start.length();
+            if (afterPlaceholder != null) {
+                int slash = path.indexOf('/', end);
+                int afterSegment = slash < 0 ? path.length() : slash;
+                if (path.length() == end || !path.startsWith(afterPlaceholder, afterSegment)) {
+                    return -1;
+                }
+                end = afterSegment + afterPlaceholder.length();
+            }
+            return path.length() == end || (hasWildcard && path.charAt(end) == '/') ? end : -1;
+        }
     }
 
     private static Resource forMethod(Resource resource, String method) {

@@ -8,12 +8,10 @@ import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.service.http.Request;
 import dev.huck.service.http.Resource;
 import dev.huck.service.http.Response;
-import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.QueryStringDecoder;
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -37,7 +35,7 @@ final class IncomingHttpRequest implements Request {
     private final String path;
     private final Map<String, List<String>> query;
     private final HttpRouter.Route route;
-    private final ByteArrayOutputStream bodyBuffer = new ByteArrayOutputStream(0);
+    private final BodyBuffer bodyBuffer;
     private byte[] body = {};
     private volatile boolean isCancelledOnDisconnect;
 
@@ -49,8 +47,8 @@ final class IncomingHttpRequest implements Request {
     IncomingHttpRequest(ByteConnection connection, HttpRequest head, HttpRouter resources) {
         this.connection = connection;
         this.head = head;
-        Matcher absolute = ABSOLUTE_TARGET.matcher(head.uri());
-        if (absolute.matches()) {
+        Matcher absolute = head.uri().startsWith("/") ? null : ABSOLUTE_TARGET.matcher(head.uri());
+        if (absolute != null && absolute.matches()) {
             head.headers().set(HttpHeaderNames.HOST, absolute.group(1));
             head.setUri("/" + absolute.group(2));
         }
@@ -58,6 +56,8 @@ final class IncomingHttpRequest implements Request {
         this.path = utf8(uri.path());
         this.query = utf8(uri.parameters());
         this.route = resources.route(head.method().name(), path);
+        int limit = route.resource().longestBody();
+        this.bodyBuffer = new BodyBuffer((int) Math.min(limit, HttpUtil.getContentLength(head, (long) limit)));
     }
 
     /**
@@ -71,12 +71,19 @@ final class IncomingHttpRequest implements Request {
     private static Map<String, List<String>> utf8(Map<String, List<String>> parameters) {
         Map<String, List<String>> decoded = new LinkedHashMap<>();
         parameters.forEach((name, values) -> decoded.put(
-                utf8(name), values.stream().map(IncomingHttpRequest::utf8).toList()));
+                utf8(name),
+                values.size() == 1
+                        ? List.of(utf8(values.get(0)))
+                        : values.stream().map(IncomingHttpRequest::utf8).toList()));
         return decoded;
     }
 
     private static String utf8(String bytes) {
-        if (bytes.chars().allMatch(each -> each < 0x80)) {
+        int asciiLength = 0;
+        while (asciiLength < bytes.length() && bytes.charAt(asciiLength) < 0x80) {
+            asciiLength++;
+        }
+        if (asciiLength == bytes.length()) {
             return bytes;
         }
         try {
@@ -108,23 +115,12 @@ final class IncomingHttpRequest implements Request {
         return HttpUtil.isTransferEncodingChunked(head) || HttpUtil.getContentLength(head, 0L) > length;
     }
 
-    /**
-     * Appends a received part of the body.
-     *
-     * @return false if the body becomes longer than the resource allows
-     */
-    boolean appendBody(ByteBuf part) {
-        if (bodyBuffer.size() + part.readableBytes() > resource().longestBody()) {
-            return false;
-        }
-        byte[] bytes = new byte[part.readableBytes()];
-        part.getBytes(part.readerIndex(), bytes);
-        bodyBuffer.writeBytes(bytes);
-        return true;
+    BodyBuffer bodyBuffer() {
+        return bodyBuffer;
     }
 
     void complete() {
-        body = bodyBuffer.toByteArray();
+        body = bodyBuffer.toArray();
     }
 
     @Override

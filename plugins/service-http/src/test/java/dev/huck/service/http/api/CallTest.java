@@ -294,7 +294,8 @@ class CallTest {
 
     @Test
     void longBodyIsRefusedBeforeItIsSent() throws Exception {
-        try (Socket socket = api.open("POST /call/bytes HTTP/1.1|Content-Length: " + ((16 << 20) + 1) + "||")) {
+        try (Socket socket =
+                api.open("POST /call/bytes HTTP/1.1|Content-Length: " + (CallResource.MAX_BODY_BYTES + 1) + "||")) {
             String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             assertTrue(response.startsWith("HTTP/1.1 413 ") && response.contains("application/problem+json"), response);
         }
@@ -302,9 +303,11 @@ class CallTest {
 
     @Test
     void bodyWithTooManyValuesIsRefused() {
-        JsonNode problem =
-                api.call("bytes", "{`bytes`:[" + "1,".repeat(1_000_000) + "1]}").problem(400);
-        assertTrue(problem.path("detail").asText().contains("limit of 1000000 values"), problem::toString);
+        JsonNode problem = api.call("bytes", "{`bytes`:[" + "1,".repeat(JsonTree.MAX_VALUES) + "1]}")
+                .problem(400);
+        assertTrue(
+                problem.path("detail").asText().contains("limit of " + JsonTree.MAX_VALUES + " values"),
+                problem::toString);
     }
 
     @Test

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.spi.ByteConnection;
+import dev.huck.service.http.Request;
+import dev.huck.service.http.Resource;
 import dev.huck.service.http.Response;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
@@ -27,9 +29,28 @@ class HttpConnectionTest {
 
     private final FakeConnection connection = new FakeConnection();
     private final CompletableFuture<Response> slow = new CompletableFuture<>();
-    private final HttpRouter resources = new HttpRouter(Map.of("/slow", request -> slow, "/broken", request -> {
-        throw new IllegalStateException("a bug");
-    }));
+    private final HttpRouter resources = new HttpRouter(
+            Map.of("/upload", new UploadResource(), "/slow", request -> slow, "/broken", request -> {
+                throw new IllegalStateException("a bug");
+            }),
+            path -> null);
+
+    private static final class UploadResource implements Resource {
+        @Override
+        public CompletableFuture<Response> answer(Request request) {
+            return CompletableFuture.completedFuture(Response.text(200, request.body().length + " bytes"));
+        }
+
+        @Override
+        public boolean isOpen() {
+            return true;
+        }
+
+        @Override
+        public int longestBody() {
+            return 1 << 20;
+        }
+    }
 
     /** A connection without a socket that records what is written to it. */
     private static final class FakeConnection implements ByteConnection {
@@ -116,6 +137,32 @@ class HttpConnectionTest {
         timeouts.remove().run();
         assertTrue(connection.next().startsWith("HTTP/1.1 408 "));
         assertEquals("closed", connection.next());
+    }
+
+    private static String upload(HttpRouter resources, int length) throws InterruptedException {
+        FakeConnection other = new FakeConnection();
+        HttpConnection http = new HttpConnection(other, resources, LONG_TIMEOUT);
+        http.received(bytes("GET /upload HTTP/1.1|Content-Length: " + length + "||" + "x".repeat(length)));
+        String status = other.next().substring(9, 12);
+        http.closed();
+        return status;
+    }
+
+    @Test
+    void longBodiesOfAllClientsShareALimit() throws Exception {
+        long ofOthers = BodyBuffer.MAX_TOTAL_BYTES - 150_000;
+        BodyBuffer.addToTotal(ofOthers);
+        try {
+            HttpConnection stalled = new HttpConnection(connection, resources, LONG_TIMEOUT);
+            stalled.received(bytes("GET /upload HTTP/1.1|Content-Length: 100000||" + "x".repeat(99_999)));
+            assertEquals("503", upload(resources, 100_000));
+            assertEquals("200", upload(resources, Resource.SHORT_BODY));
+            stalled.closed();
+            assertEquals("200", upload(resources, 100_000));
+            assertEquals("200", upload(resources, 100_000));
+        } finally {
+            BodyBuffer.addToTotal(-ofOthers);
+        }
     }
 
     @Test
