@@ -46,7 +46,7 @@ final class HttpConnection implements ByteHandler {
     private final HttpAuthenticator authenticator;
     private final long requestTimeout;
     private final TimeoutScheduler scheduler;
-    private final HttpCodec codec = new HttpCodec();
+    private final RequestDecoder decoder = new RequestDecoder();
 
     /** The request whose body is arriving; null if there is none. */
     private @Nullable IncomingHttpRequest pendingRequest;
@@ -131,7 +131,7 @@ final class HttpConnection implements ByteHandler {
     public synchronized void received(ByteBuffer bytes) {
         if (!isClosed && source == null) { // Input is ignored during a streaming response.
             readAheadBytes = Math.max(0, readAheadBytes - bytes.remaining());
-            codec.received(bytes);
+            decoder.received(bytes);
             processInput();
         }
     }
@@ -167,14 +167,14 @@ final class HttpConnection implements ByteHandler {
                 pendingRequest.bodyBuffer().release();
             }
             cancelTimeout.run();
-            codec.close();
+            decoder.close();
         }
     }
 
     /** Processes the received input, as long as the client keeps reading its responses. */
     private void processInput() {
         while (!isBusy && !isClosed && source == null && connection.isWritable()) {
-            Object next = codec.next();
+            Object next = decoder.next();
             if (next == null) {
                 connection.setReading(true);
                 return;
@@ -272,7 +272,7 @@ final class HttpConnection implements ByteHandler {
         if (HttpUtil.getContentLength(begun.head(), 0L) > begun.resource().longestBody()) {
             refuse(begun, tooLong(begun.resource()));
         } else if (HttpUtil.is100ContinueExpected(begun.head())) {
-            codec.writeContinue(connection::write);
+            ResponseEncoder.writeContinue(connection::write);
         }
     }
 
@@ -336,7 +336,7 @@ final class HttpConnection implements ByteHandler {
             return;
         }
         boolean isStream = answer.source() != null;
-        codec.write(head, NamedOrigins.allowReading(head, answer), keepAlive && !isStream, connection::write);
+        ResponseEncoder.write(head, NamedOrigins.allowReading(head, answer), keepAlive && !isStream, connection::write);
         if (isStream ? head.method().equals(HttpMethod.HEAD) : !keepAlive) {
             connection.close();
             end();
@@ -349,7 +349,7 @@ final class HttpConnection implements ByteHandler {
             return;
         }
         source = streamSource;
-        codec.close();
+        decoder.close();
         try {
             streamSource.opened(new ConnectionStream(connection));
         } catch (RuntimeException e) {

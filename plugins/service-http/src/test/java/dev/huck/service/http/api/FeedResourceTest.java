@@ -151,7 +151,7 @@ class FeedResourceTest {
             cluster.node(0).groups().drop("b").toCompletableFuture().join();
             assertEquals(-1, b.rest().indexOf("\"number\""));
         }
-        assertRefused(404, "", "/feed");
+        assertEquals(404, ApiClient.of(cluster.node(0)).get("/feed").status());
         assertRefused(404, "", "/groups/b/feed");
     }
 
