@@ -65,6 +65,7 @@ nav:
           - guide/client.md
           - guide/calls.md
           - guide/http.md
+          - guide/console.md
           - guide/feed.md
           - guide/leader-tasks.md
           - guide/service.md

@@ -24,6 +24,20 @@ record FieldsPart(NavigableMap<String, Json> values) implements StatePart {
         return new FieldsPart(values);
     }
 
+    /** @param tables null unless a later version has tables, some of which may be maps until then */
+    static FieldsPart of(JsonStateCodec codec, @Nullable TableState tables) {
+        NavigableMap<String, Json> values = codec.fields();
+        if (tables != null) {
+            tables.fields().tables().forEach((field, table) -> {
+                Map<?, ?> map = table.formerMap();
+                if (map != null) {
+                    values.put(field.javaName(), codec.describe(map, FormerJsonState.mapTypeOf(field, Map.class)));
+                }
+            });
+        }
+        return new FieldsPart(values);
+    }
+
     @Override
     public String name() {
         return "@fields";

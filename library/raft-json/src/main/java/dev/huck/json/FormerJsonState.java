@@ -49,7 +49,7 @@ final class FormerJsonState {
         return json.toByteArray();
     }
 
-    private static JavaType mapTypeOf(StateField table, Class<?> mapClass) {
+    static JavaType mapTypeOf(StateField table, Class<?> mapClass) {
         return ValueCodec.JSON
                 .getTypeFactory()
                 .constructParametricType(

@@ -24,6 +24,7 @@ import java.lang.reflect.Modifier;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes and restores a state object. The format is the state's JSON, followed by a second JSON object with
@@ -226,15 +227,18 @@ final class JsonStateCodec {
         return inUse().writer().forType(type).writeValueAsBytes(value);
     }
 
-    /** Returns the fields that a snapshot has. Their values are read when they are written. */
+    /** Like {@link #writeValue}, but converts the value only when it is shown. */
+    StatePart.Json describe(@Nullable Object value, JavaType type) {
+        return out -> inUse().writer().forType(type).writeValue(out, value);
+    }
+
+    /** Returns the fields that a snapshot has. */
     NavigableMap<String, StatePart.Json> fields() {
-        Form form = inUse();
+        JsonMapper json = inUse().json;
         NavigableMap<String, StatePart.Json> fields = new TreeMap<>();
-        JsonRoundTripCheck.fields(form.json, form.json.constructType(state.getClass()))
+        JsonRoundTripCheck.fields(json, json.constructType(state.getClass()))
                 .values()
-                .forEach(field -> fields.put(
-                        field.getName(),
-                        out -> form.writer().forType(field.getType()).writeValue(out, field.getValue(state))));
+                .forEach(field -> fields.put(field.getName(), describe(field.getValue(state), field.getType())));
         return fields;
     }
 

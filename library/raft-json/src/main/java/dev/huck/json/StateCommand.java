@@ -112,7 +112,7 @@ final class StateCommand {
             parts = partsOf(tables, UnaryOperator.identity(), tables.service(), timers);
         } else {
             parts = new ArrayList<>();
-            jsonCodec.get().ifPresent(codec -> parts.add(new FieldsPart(codec.fields())));
+            jsonCodec.get().ifPresent(codec -> parts.add(FieldsPart.of(codec, tables)));
             parts.add(new TimersPart(service, timers));
         }
         parts.addAll(ReplicaParts.of(service, context));

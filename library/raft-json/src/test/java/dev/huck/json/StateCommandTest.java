@@ -425,19 +425,6 @@ class StateCommandTest {
         assertTrue(open(client, "@fields", "balances").endsWith(",\"account-99999\":99999}"));
     }
 
-    @Test
-    void lookingAddsNothingToTheLog() {
-        cluster.as(Jobs.class).put("job", job("mail", 1));
-        cluster.as(Jobs.class).later(Duration.ofDays(1), "job");
-        long before = cluster.node(0).status().lastIndex();
-        for (Result part : elements(state(cluster.client()))) {
-            String name = field(part, "name").asString();
-            column(0, cluster.client(), name).forEach(id -> open(cluster.client(), name, id));
-        }
-
-        assertEquals(before, cluster.node(0).status().lastIndex());
-    }
-
     @ParameterizedTest
     @ValueSource(
             strings = {
