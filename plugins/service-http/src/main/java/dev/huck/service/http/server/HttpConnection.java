@@ -12,6 +12,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.util.ReferenceCountUtil;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -221,7 +222,12 @@ final class HttpConnection implements ByteHandler {
     /** Checks a request's headers, and either refuses the request or accepts its body. */
     private void handleHeaders(HttpRequest head) {
         if (head.decoderResult().isFailure()) {
-            refuse(head, Response.text(400, "this is not a valid request, or its headers are longer than 8 KiB"));
+            refuse(
+                    head,
+                    head.decoderResult().cause() instanceof TooLongHttpLineException
+                            ? Response.text(
+                                    414, "a request's path and query may have up to 4 KiB: send long values in a body")
+                            : Response.text(400, "this is not a valid request, or its headers are longer than 8 KiB"));
             return;
         }
         if (head.headers().contains(HttpHeaderNames.TRANSFER_ENCODING)
@@ -234,7 +240,11 @@ final class HttpConnection implements ByteHandler {
         try {
             begun = new IncomingHttpRequest(connection, head, resources);
         } catch (IllegalArgumentException e) {
-            refuse(head, Response.text(400, "the path or the query is not valid: use percent-encoded UTF-8"));
+            Response invalid = Response.text(400, "the path or the query is not valid: use percent-encoded UTF-8");
+            String rawPath = head.uri().split("\\?", 2)[0];
+            refuse(
+                    head,
+                    resources.route(head.method().name(), rawPath).resource().refusal(invalid));
             return;
         }
         Resource resource = begun.resource();

@@ -22,6 +22,9 @@ public final class HttpProtocol implements Protocol {
     private static final Pattern REQUEST_PREFIX = Pattern.compile(METHOD_AND_TARGET_START);
     private static final Pattern REQUEST_LINE = Pattern.compile(METHOD_AND_TARGET_START + "[^ ]* HTTP/1\\.[01]\r?");
 
+    /** The transport shows only 4 KiB. A request whose query does not end there is too long, and its client should learn that. */
+    private static final Pattern LONG_QUERY = Pattern.compile("(?s)(?=.{4096})GET /[^ ?]*+\\?.*");
+
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
     private final NodeHistoryResource history = new NodeHistoryResource();
@@ -44,6 +47,9 @@ public final class HttpProtocol implements Protocol {
         int end = text.indexOf('\n');
         if (end >= 0) {
             return REQUEST_LINE.matcher(text.substring(0, end)).matches() ? Match.YES : Match.NO;
+        }
+        if (LONG_QUERY.matcher(text).matches()) {
+            return Match.YES;
         }
         Matcher prefix = REQUEST_PREFIX.matcher(text);
         return prefix.lookingAt() || prefix.hitEnd() ? Match.UNDECIDED : Match.NO;

@@ -64,7 +64,10 @@ final class ResponseEncoder {
         if (!hasLength || request.method().equals(HttpMethod.HEAD)) {
             out.accept(ByteBuffer.wrap(head));
         } else if (body.length <= MAX_JOINED_BODY_BYTES) {
-            out.accept(ByteBuffer.allocate(head.length + body.length).put(head).put(body).flip());
+            out.accept(ByteBuffer.allocate(head.length + body.length)
+                    .put(head)
+                    .put(body)
+                    .flip());
         } else {
             out.accept(ByteBuffer.wrap(head));
             out.accept(ByteBuffer.wrap(body));

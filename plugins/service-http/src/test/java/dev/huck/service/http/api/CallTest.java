@@ -208,6 +208,7 @@ class CallTest {
                 .send("POST", "/call/stock", latin)
                 .join()
                 .problem(415);
+        api.get("/call/stock?item=%ff").problem(400);
         api.call("stock?item=a", "{`item`:`a`}").problem(400);
         api.send("DELETE", "/call/stock", new byte[0]).join().problem(405);
         api.with("Huck-Consistency", "strong").get("/call/stock?item=a").problem(400);
@@ -298,6 +299,14 @@ class CallTest {
                 api.open("POST /call/bytes HTTP/1.1|Content-Length: " + (CallResource.MAX_BODY_BYTES + 1) + "||")) {
             String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             assertTrue(response.startsWith("HTTP/1.1 413 ") && response.contains("application/problem+json"), response);
+        }
+    }
+
+    @Test
+    void longQueryIsRefusedEvenAsTheFirstRequest() throws Exception {
+        try (Socket socket = api.open("GET /call/stock?item=" + "a".repeat(5_000) + " HTTP/1.1|Host: a||")) {
+            String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertTrue(response.startsWith("HTTP/1.1 414 "), response);
         }
     }
 

@@ -10,6 +10,7 @@ import dev.huck.json.KnowsCaller;
 import dev.huck.json.Machines;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Read;
+import dev.huck.raft.api.Result;
 import dev.huck.raft.api.Since;
 import dev.huck.raft.api.Write;
 import dev.huck.raft.testkit.cluster.TestCluster;
@@ -53,7 +54,7 @@ class ClusterCallTest {
     }
 
     @Test
-    void followerAnswersAndAKeyOutlivesTheLeader() {
+    void followerAnswersAndAKeyOutlivesTheLeader() throws Exception {
         try (TestCluster cluster = TestCluster.of(3, Shop::machine).start()) {
             ApiClient follower = ApiClient.of(cluster.node((cluster.leader() + 1) % 3));
             ApiClient keyed = follower.with("Idempotency-Key", "first");
@@ -63,6 +64,12 @@ class ClusterCallTest {
                         .is("`1`");
             }
             retrying(() -> follower.call("take", "{`item`:`chair`,`pieces`:2}")).problem(422);
+
+            try (Socket waiting = follower.open(waitingRequest(""))) {
+                eventually(() -> waitingCalls(cluster.send("info", "everything")) == 1);
+                waiting.shutdownOutput();
+                eventually(() -> waitingCalls(cluster.send("info", "everything")) == 0);
+            }
 
             int dead = cluster.killLeader();
             retrying(() -> keyed.call("add", ONE_CHAIR)).is("`1`");
@@ -120,12 +127,10 @@ class ClusterCallTest {
             api.in("missing").call("add", ONE_CHAIR).problem(404);
             assertEquals(404, api.call("add", ONE_CHAIR).status());
 
-            try (Socket waiting =
-                    api.open("POST /groups/north/call/takeWhenAvailable HTTP/1.1|Content-Type: application/json|"
-                            + "Content-Length: " + WAIT_FOR_TABLE.length() + "||" + WAIT_FOR_TABLE)) {
-                eventually(() -> waitingCalls(cluster) == 1);
+            try (Socket waiting = api.open(waitingRequest("/groups/north"))) {
+                eventually(() -> waitingCalls(cluster.group("north").send("info", "everything")) == 1);
                 waiting.shutdownOutput();
-                eventually(() -> waitingCalls(cluster) == 0);
+                eventually(() -> waitingCalls(cluster.group("north").send("info", "everything")) == 0);
             }
 
             north.call("add", ONE_CHAIR).is("`2`");
@@ -141,9 +146,13 @@ class ClusterCallTest {
         }
     }
 
-    private static int waitingCalls(TestCluster cluster) {
-        String info = cluster.group("north").send("info", "clients").asString();
-        return Integer.parseInt(info.replaceFirst("(?s).*blocked_clients:(\\d+).*", "$1"));
+    private static String waitingRequest(String prefix) {
+        return "POST " + prefix + "/call/takeWhenAvailable HTTP/1.1|Content-Type: application/json|Content-Length: "
+                + WAIT_FOR_TABLE.length() + "||" + WAIT_FOR_TABLE;
+    }
+
+    private static int waitingCalls(Result info) {
+        return Integer.parseInt(info.asString().replaceFirst("(?s).*raft_waiting_commands:(\\d+).*", "$1"));
     }
 
     @Test
