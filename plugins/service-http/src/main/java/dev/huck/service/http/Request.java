@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 
 /** An HTTP request whose body has arrived completely. Thread-safe. */
 public interface Request {
@@ -82,6 +84,16 @@ public interface Request {
      * @return the client of this connection, which is closed with the connection
      */
     Client client();
+
+    /**
+     * Returns the executor of the connection's thread. The answers of {@link #client} arrive on the state machine's thread, so
+     * convert them here.
+     *
+     * @return an executor whose tasks must not block
+     */
+    default Executor executor() {
+        return ForkJoinPool.commonPool();
+    }
 
     /**
      * Closes the connection as soon as the request's user may not run a command. Call it for a streaming response whose events do not

@@ -6,6 +6,7 @@ import dev.huck.raft.api.Node;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.ForkJoinPool;
 import javax.net.ssl.SSLContext;
 
 /** A client's connection, as provided to a {@link Protocol}. Thread-safe; no method blocks. */
@@ -69,6 +70,16 @@ public interface ByteConnection {
      */
     default boolean mayWatch(String user, String password) {
         return may(user, password, Command.of("info"));
+    }
+
+    /**
+     * Runs a task later on the connection's thread, or on another thread if the transport has none. The answers of {@link #client}
+     * arrive on the state machine's thread, so a protocol encodes them in such a task.
+     *
+     * @param task must not block; it is dropped if the transport is closed
+     */
+    default void execute(Runnable task) {
+        ForkJoinPool.commonPool().execute(task);
     }
 
     /**

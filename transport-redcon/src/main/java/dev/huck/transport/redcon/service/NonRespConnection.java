@@ -78,6 +78,11 @@ final class NonRespConnection implements ByteConnection {
     }
 
     @Override
+    public void execute(Runnable task) {
+        socket.runLater(task);
+    }
+
+    @Override
     public void write(ByteBuffer bytes) {
         if (ended || !bytes.hasRemaining()) {
             return;

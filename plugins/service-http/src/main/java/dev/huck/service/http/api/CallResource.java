@@ -61,10 +61,10 @@ final class CallResource extends ServiceResource {
         }
         return request.client()
                 .ask(call.options(), call.command())
-                .thenCompose(answer -> respond(call.method(), answer));
+                .thenComposeAsync(answer -> respond(call.method(), answer), request.executor());
     }
 
-    /** An answer arrives on the state machine's thread, which must not spend its time on a long conversion. */
+    /** A long conversion would delay the other connections of this thread. */
     private static CompletionStage<Response> respond(MethodModel method, Answer answer) {
         return answer.result() instanceof Result.Bulk bulk && bulk.bytes().length > SHORT_BODY
                 ? CompletableFuture.supplyAsync(() -> CallResponses.of(method, answer))

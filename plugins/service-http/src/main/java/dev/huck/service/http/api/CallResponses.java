@@ -1,6 +1,5 @@
 package dev.huck.service.http.api;
 
-import com.fasterxml.jackson.core.JsonParser;
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.internal.ReservedErrors;
@@ -79,11 +78,9 @@ final class CallResponses {
         String rest = error.substring(code.length());
         String fields = "{}";
         if (rest.startsWith(" {")) {
-            try (JsonParser in = JsonTree.FACTORY.createParser(rest)) {
-                in.nextToken();
-                fields = ResultConverter.toJson(type, in, false);
-                rest = rest.substring((int) in.currentLocation().getCharOffset());
-            }
+            ResultConverter.Converted converted = ResultConverter.convertFirst(type, rest, false);
+            fields = converted.json();
+            rest = rest.substring(converted.end());
         }
         return Problem.of(EXCEPTION_STATUS, rest.isEmpty() ? "" : rest.substring(1))
                 .with("code", code)

@@ -88,7 +88,7 @@ final class FeedResource extends ServiceResource {
                 .ask(Command.of("raft", "feed", "read", position, "count", 1))
                 .thenApply(answer -> answer.result().isError()
                         ? refusalOf(answer)
-                        : Response.events(new FeedStream(request.client(), model::eventToJson, position)));
+                        : Response.events(new FeedStream(request, model::eventToJson, position)));
     }
 
     /** Returns the problem for an error reply of {@code RAFT FEED}. */

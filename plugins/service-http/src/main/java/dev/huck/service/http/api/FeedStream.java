@@ -4,6 +4,7 @@ import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
+import dev.huck.service.http.Request;
 import dev.huck.service.http.Response;
 import dev.huck.service.http.ServerSentEvent;
 import dev.huck.service.http.Stream;
@@ -11,6 +12,7 @@ import dev.huck.service.http.StreamSource;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,7 @@ final class FeedStream implements StreamSource {
     private static final Duration RETRY_AFTER_FAILURE = Duration.ofSeconds(10);
 
     private final Client client;
+    private final Executor executor;
     private final Function<byte[], String> toJson;
 
     /** Set while a read is pending, and after the stream has failed. Whoever sets it owns the position and the batch size. */
@@ -43,8 +46,9 @@ final class FeedStream implements StreamSource {
     /** Null before the stream is opened, and after it is closed. */
     private volatile @Nullable Stream stream;
 
-    FeedStream(Client client, Function<byte[], String> toJson, long position) {
-        this.client = client;
+    FeedStream(Request request, Function<byte[], String> toJson, long position) {
+        this.client = request.client();
+        this.executor = request.executor();
         this.toJson = toJson;
         this.position = position;
     }
@@ -63,7 +67,7 @@ final class FeedStream implements StreamSource {
         Stream open = stream;
         if (open != null && open.isWritable() && isReading.compareAndSet(false, true)) {
             client.ask(Command.of("raft", "feed", "read", position, "count", batchSize, "block", BLOCK_MILLIS))
-                    .thenAccept(answer -> send(answer, open))
+                    .thenAcceptAsync(answer -> send(answer, open), executor)
                     .exceptionally(failure -> {
                         log.error("a stream of the feed has failed after position {}", position, failure);
                         fail(

@@ -1,6 +1,5 @@
 package dev.huck.service.http.api;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
@@ -10,7 +9,6 @@ import dev.huck.service.http.api.ValueType.MapOf;
 import dev.huck.service.http.api.ValueType.Member;
 import dev.huck.service.http.api.ValueType.OrNull;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -21,11 +19,24 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A node with a newer program may have written parts that the type lacks. Those are copied, with a string in place of each number
  * that JavaScript would round.
+ *
+ * <p>The service's JSON is copied as it is, with quotes around some numbers. That is much faster than writing each token again.
  */
 final class ResultConverter {
     private static final int MAX_DIGITS_OF_DOUBLE = 25;
 
-    private ResultConverter() {}
+    private final char[] source;
+    private final JsonParser in;
+    private final StringBuilder out;
+
+    /** The source up to this offset has been handled. */
+    private int copied;
+
+    private ResultConverter(char[] source, JsonParser in) {
+        this.source = source;
+        this.in = in;
+        this.out = new StringBuilder(source.length + source.length / 8 + 2);
+    }
 
     /** Converts a value from the form of a reply, where only a value with parts is written as JSON. */
     static String toJson(ValueType type, byte[] value) throws IOException {
@@ -40,95 +51,92 @@ final class ResultConverter {
         } else if (type == Scalar.BOOLEAN && (text.equals("1") || text.equals("0"))) {
             return String.valueOf(text.equals("1"));
         }
-        try (JsonParser in = JsonTree.FACTORY.createParser(text)) {
-            if (in.nextToken() == null) {
-                throw new IOException("there is no value");
-            }
-            return toJson(type, in, true);
-        }
+        return convertFirst(type, text, true).json();
     }
 
     /**
-     * Converts the value at which a parser stands.
+     * The converted value at the start of a text.
+     *
+     * @param end the offset after the value, in that text
+     */
+    record Converted(String json, int end) {}
+
+    /**
+     * Converts the value at the start of a text.
      *
      * @param keepsTypeProperty whether the outermost object keeps its {@code "@type"}
      */
-    static String toJson(@Nullable ValueType type, JsonParser in, boolean keepsTypeProperty) throws IOException {
-        StringWriter json = new StringWriter();
-        try (JsonGenerator out = JsonTree.FACTORY.createGenerator(json)) {
-            if (in.hasToken(JsonToken.START_OBJECT) && !keepsTypeProperty) {
-                copyObject(type, in, out, false);
-            } else {
-                copy(type, in, out);
+    static Converted convertFirst(@Nullable ValueType type, String text, boolean keepsTypeProperty) throws IOException {
+        char[] source = text.toCharArray();
+        try (JsonParser in = JsonTree.FACTORY.createParser(source)) {
+            if (in.nextToken() == null) {
+                throw new IOException("there is no value");
             }
+            ResultConverter converter = new ResultConverter(source, in);
+            converter.copied = converter.tokenStart();
+            converter.convert(type, keepsTypeProperty);
+            in.finishToken();
+            int end = (int) in.currentLocation().getCharOffset();
+            converter.copyUntil(end);
+            return new Converted(converter.out.toString(), end);
         }
-        return escapeUnpairedSurrogates(json.toString());
     }
 
-    /** UTF-8 would turn each of them into a question mark. */
-    private static String escapeUnpairedSurrogates(String json) {
-        StringBuilder escaped = null;
-        int copied = 0;
-        for (int i = 0; i < json.length(); i++) {
-            char each = json.charAt(i);
-            if (Character.isSurrogate(each) && !Character.isBmpCodePoint(json.codePointAt(i))) {
-                i++;
-            } else if (Character.isSurrogate(each)) {
-                escaped = escaped == null ? new StringBuilder() : escaped;
-                escaped.append(json, copied, i).append("\\u").append(Integer.toHexString(each));
-                copied = i + 1;
-            }
-        }
-        return escaped == null
-                ? json
-                : escaped.append(json, copied, json.length()).toString();
+    private int tokenStart() {
+        return (int) in.currentTokenLocation().getCharOffset();
+    }
+
+    private void copyUntil(int end) {
+        out.append(source, copied, end - copied);
+        copied = end;
     }
 
     /** @param type null if it is unknown */
-    private static void copy(@Nullable ValueType type, JsonParser in, JsonGenerator out) throws IOException {
-        if (type instanceof OrNull nullable) {
-            copy(nullable.content(), in, out);
-        } else if (in.hasToken(JsonToken.START_OBJECT)) {
-            copyObject(type, in, out, true);
-        } else if (in.hasToken(JsonToken.START_ARRAY)) {
-            out.writeStartArray();
+    private void convert(@Nullable ValueType type, boolean keepsTypeProperty) throws IOException {
+        ValueType content = type instanceof OrNull nullable ? nullable.content() : type;
+        JsonToken token = in.currentToken();
+        if (token == JsonToken.START_OBJECT) {
+            convertObject(content, keepsTypeProperty);
+        } else if (token == JsonToken.START_ARRAY) {
+            ValueType element = content instanceof ListOf list ? list.element() : null;
             while (in.nextToken() != JsonToken.END_ARRAY) {
-                copy(type instanceof ListOf list ? list.element() : null, in, out);
+                convert(element, true);
             }
-            out.writeEndArray();
-        } else if (!in.currentToken().isNumeric()) {
-            out.copyCurrentEvent(in);
-        } else if (type instanceof Scalar scalar
-                ? scalar.json == Scalar.Json.EXACT_NUMBER
-                : !fitsDouble(in.getText())) {
-            out.writeString(in.getText());
-        } else {
-            out.writeNumber(in.getText());
+        } else if (token.isNumeric()
+                && (content instanceof Scalar scalar
+                        ? scalar.json == Scalar.Json.EXACT_NUMBER
+                        : !fitsDouble(in.getText()))) {
+            copyUntil(tokenStart());
+            out.append('"');
+            copyUntil(copied + in.getTextLength());
+            out.append('"');
         }
     }
 
-    private static void copyObject(
-            @Nullable ValueType type, JsonParser in, JsonGenerator out, boolean keepsTypeProperty) throws IOException {
+    private void convertObject(@Nullable ValueType type, boolean keepsTypeProperty) throws IOException {
         Declared declared = type instanceof Declared known ? known : null;
-        out.writeStartObject();
-        for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
-            in.nextToken();
-            boolean isType = !(type instanceof MapOf) && name.equals(Declared.TYPE_PROPERTY);
-            if (isType && !keepsTypeProperty) {
-                in.skipChildren();
-                continue;
-            }
-            // Jackson writes the type before the components.
-            Member member = declared == null ? null : declared.member(isType ? in.getText() : name);
-            out.writeFieldName(name);
-            if (isType) {
+        String name = in.nextFieldName();
+        // Jackson writes the type before the components.
+        if (!(type instanceof MapOf) && Declared.TYPE_PROPERTY.equals(name)) {
+            if (keepsTypeProperty) {
+                in.nextToken();
+                Member member = declared == null ? null : declared.member(in.getText());
                 declared = member != null && member.type() instanceof Declared subclass ? subclass : null;
-                copy(null, in, out);
+                convert(null, true);
+                name = in.nextFieldName();
             } else {
-                copy(type instanceof MapOf map ? map.value() : member == null ? null : member.type(), in, out);
+                copyUntil(tokenStart());
+                in.nextToken();
+                in.skipChildren();
+                name = in.nextFieldName();
+                copied = tokenStart();
             }
         }
-        out.writeEndObject();
+        for (; name != null; name = in.nextFieldName()) {
+            in.nextToken();
+            Member member = declared == null ? null : declared.member(name);
+            convert(type instanceof MapOf map ? map.value() : member == null ? null : member.type(), true);
+        }
     }
 
     private static boolean fitsDouble(String number) {

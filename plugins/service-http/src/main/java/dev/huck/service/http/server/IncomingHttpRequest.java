@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -187,6 +188,11 @@ final class IncomingHttpRequest implements Request {
                 .thenCompose(answer -> answer.result().isError()
                         ? HttpLeaderForwarder.forwardIfNotLeader(Response.error(answer), this, connection)
                         : CompletableFuture.completedFuture(done));
+    }
+
+    @Override
+    public Executor executor() {
+        return connection::execute;
     }
 
     @Override

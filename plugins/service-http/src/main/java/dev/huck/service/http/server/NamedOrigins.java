@@ -1,5 +1,6 @@
 package dev.huck.service.http.server;
 
+import dev.huck.raft.api.HuckException;
 import dev.huck.service.http.Response;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
@@ -28,7 +29,7 @@ final class NamedOrigins {
     /**
      * Returns the origins in the form in which browsers send them.
      *
-     * @throws IllegalArgumentException if the list has anything but origins
+     * @throws HuckException.StartFailed if the list has anything but origins
      */
     static List<String> all() {
         String list = System.getProperty(PROPERTY, System.getenv(VARIABLE));
@@ -44,9 +45,11 @@ final class NamedOrigins {
     private static String normalize(String text) {
         Matcher origin = ORIGIN.matcher(text.toLowerCase(Locale.ROOT));
         if (!origin.matches()) {
-            throw new IllegalArgumentException("'" + text + "' in " + VARIABLE + " (" + PROPERTY
-                    + ") is not an origin: give a scheme, a host and perhaps a port, as in https://shop.example.com,"
-                    + " without a path or a wildcard");
+            throw new HuckException.StartFailed(
+                    "ERR '" + text + "' in " + VARIABLE + " (" + PROPERTY
+                            + ") is not an origin: give a scheme, a host and perhaps a port, as in https://shop.example.com,"
+                            + " without a path or a wildcard",
+                    null);
         }
         String scheme = origin.group(1);
         String port = origin.group(3);

@@ -39,6 +39,9 @@ class CallTest {
             `shapes`:[{`@type`:`Group`,`shapes`:[{`@type`:`Circle`,`radius`:`1`,`weight`:`1.10`}]},[`Dot`,`SMALL`]],\
             `boxedLong`:{`content`:`7`},`boxedInt`:{`content`:7},`optional`:`3`}""";
 
+    /** The service escapes a character beyond 16 bits, which is the same JSON value. */
+    private static final String EVERYTHING_RETURNED = EVERYTHING.replace("😀", "\\uD83D\\uDE00");
+
     private static final TestCluster cluster = TestCluster.of(1, Shop::machine);
 
     @BeforeAll
@@ -73,8 +76,8 @@ class CallTest {
 
     @Test
     void valueOfEveryTypeComesBackUnchanged() {
-        api.call("copy", "{`value`:" + EVERYTHING + "}").is(EVERYTHING);
-        api.get("/call/copy?value=" + encode(EVERYTHING)).is(EVERYTHING);
+        api.call("copy", "{`value`:" + EVERYTHING + "}").is(EVERYTHING_RETURNED);
+        api.get("/call/copy?value=" + encode(EVERYTHING)).is(EVERYTHING_RETURNED);
         api.call("shape", "{`shape`:{`weight`:0.10000000000000000001,`radius`:1,`@type`:`Circle`}}")
                 .is("{`@type`:`Circle`,`radius`:`1`,`weight`:`0.10000000000000000001`}");
     }
@@ -112,7 +115,7 @@ class CallTest {
 
     @Test
     void formerNamesKeepWorking() {
-        api.call("mirror", "{`value`:" + EVERYTHING + "}").is(EVERYTHING);
+        api.call("mirror", "{`value`:" + EVERYTHING + "}").is(EVERYTHING_RETURNED);
         api.call("legacy", "{`value`:{`text`:null,`count`:1}}").is("{`text`:null,`amount`:`1`}");
         api.call("legacy", "{`value`:{`text`:``,`amount`:1,`count`:1}}")
                 .refuses("/value/count", "'value/count' is given under both its former and its new name");
