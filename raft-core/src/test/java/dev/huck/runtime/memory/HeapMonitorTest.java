@@ -130,8 +130,8 @@ class HeapMonitorTest {
     @Test
     void heapThatFillsFastIsFoundFullWellBeforeItIsExhausted() {
         heap.alive = 50;
-        while (!isFull()) {
-            heap.alive++;
+        for (int percent = 51; !isFull(); percent++) {
+            heap.alive = percent;
             applied++;
         }
         assertEquals(71, heap.alive);
