@@ -100,10 +100,11 @@ final class StateBrowser implements DataBrowser {
             return send(request).thenApply(reply -> overview(groupOf(view), parts(reply)));
         }
         List<Object> arguments = new ArrayList<>(List.of(partOf(view), "after", cursor, "count", DataTable.PAGE_ROWS));
-        if (!filter.isEmpty()) {
-            arguments.addAll(List.of("prefix", JsonText.toPrefix(filter)));
+        String prefix = JsonText.toPrefix(filter);
+        if (!prefix.isEmpty()) {
+            arguments.addAll(List.of("prefix", prefix));
         }
-        return send(request, arguments.toArray()).thenApply(reply -> page(Fields.of(reply), !filter.isEmpty()));
+        return send(request, arguments.toArray()).thenApply(reply -> page(Fields.of(reply), !prefix.isEmpty()));
     }
 
     private static DataTable overview(String group, List<StatePart> parts) {

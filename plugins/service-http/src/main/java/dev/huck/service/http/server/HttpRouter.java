@@ -161,7 +161,7 @@ final class HttpRouter {
                 return true;
             }
 
-            /** A browser's preflight request gets such a response. */
+            // A browser's preflight request gets such a response.
             @Override
             public boolean allowsNamedOrigins() {
                 return true;

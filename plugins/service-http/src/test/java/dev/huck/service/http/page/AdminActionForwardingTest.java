@@ -121,8 +121,8 @@ class AdminActionForwardingTest {
         assertEquals(next, cluster.leader());
     }
 
-    /** Configures TLS with one self-signed certificate for all nodes. */
-    private void enableTls() throws Exception {
+    /** Writes a self-signed certificate and its key into the files {@code crt} and {@code key}. */
+    static KeyStore writeCertificate(Path folder) throws Exception {
         String keytool =
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
         String arguments =
@@ -133,19 +133,26 @@ class AdminActionForwardingTest {
                 0,
                 new ProcessBuilder(command).directory(folder.toFile()).start().waitFor());
         KeyStore store = KeyStore.getInstance(folder.resolve("store").toFile(), "secret".toCharArray());
-        write("crt", "CERTIFICATE", store.getCertificate("node").getEncoded());
-        write("key", "PRIVATE KEY", store.getKey("node", "secret".toCharArray()).getEncoded());
+        write(folder.resolve("crt"), "CERTIFICATE", store.getCertificate("node").getEncoded());
+        write(
+                folder.resolve("key"),
+                "PRIVATE KEY",
+                store.getKey("node", "secret".toCharArray()).getEncoded());
+        return store;
+    }
+
+    /** Configures TLS with one certificate for all nodes. */
+    private void enableTls() throws Exception {
         TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-        trust.init(store);
+        trust.init(writeCertificate(folder));
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, trust.getTrustManagers(), null);
         sockets = context.getSocketFactory();
         isEncrypted = true;
     }
 
-    private void write(String file, String kind, byte[] content) throws Exception {
+    private static void write(Path file, String kind, byte[] content) throws Exception {
         String text = Base64.getMimeEncoder().encodeToString(content);
-        Files.writeString(
-                folder.resolve(file), "-----BEGIN " + kind + "-----\n" + text + "\n-----END " + kind + "-----\n");
+        Files.writeString(file, "-----BEGIN " + kind + "-----\n" + text + "\n-----END " + kind + "-----\n");
     }
 }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the tabs Data and Call of a typed service in a real browser. Saves screenshots in {@code target/page}. */
 class ConsoleBrowserTest {
@@ -39,20 +40,25 @@ class ConsoleBrowserTest {
         assumeTrue(HeadlessBrowser.isInstalled(), "chromium or chromedriver is not installed");
     }
 
-    private void start(int nodes, Consumer<Options.Builder> more) {
+    private void start(int nodes, Consumer<Options.Builder> more, String... browserArguments) {
         cluster = TestCluster.of(nodes, Store::machine)
-                .options(options -> more.accept(options.backend("memory")))
+                .options(options -> {
+                    // The browser can starve the nodes of CPU time.
+                    options.electionTimeoutMin(Duration.ofSeconds(3)).electionTimeoutMax(Duration.ofSeconds(6));
+                    more.accept(options.backend("memory"));
+                })
                 .start();
         store = cluster.as(Store.class);
-        browser = new HeadlessBrowser();
+        browser = new HeadlessBrowser(browserArguments);
     }
 
     @AfterEach
     void stop() {
-        try (TestCluster nodes = cluster;
-                HeadlessBrowser chromium = browser) {
+        try (HeadlessBrowser chromium = browser) {
             assertEquals(List.of(), chromium.consoleErrors());
             assertEquals("0", chromium.evaluate("document.querySelectorAll('main img').length"));
+        } finally {
+            cluster.close();
         }
     }
 
@@ -358,12 +364,31 @@ class ConsoleBrowserTest {
 
     @Test
     @Tag("long")
-    void groupIsCalledAndShownThroughAProxyAtANodeWithoutItsReplica() throws Exception {
+    void followerWithTlsCallsAndShowsTheService(@TempDir Path folder) throws Exception {
+        AdminActionForwardingTest.writeCertificate(folder);
+        Path certificate = folder.resolve("crt");
         start(
                 3,
-                options -> options.forward(true)
-                        .electionTimeoutMin(Duration.ofSeconds(3))
-                        .electionTimeoutMax(Duration.ofSeconds(6)));
+                options -> options.password("secret")
+                        .tlsCert(certificate)
+                        .tlsKey(folder.resolve("key"))
+                        .tlsCa(certificate),
+                "--ignore-certificate-errors");
+        browser.open("https://" + cluster.node((cluster.leader() + 1) % 3).address() + "/#call");
+        logIn("default");
+        place("anna", "5");
+        browser.awaitText("#result-json", "anna");
+        go("#data?view=@events");
+        browser.awaitText("#rows", "anna");
+        go("#data?view=orders");
+        placeOrder("ben");
+        browser.awaitText("#rows", "ben\t1250");
+    }
+
+    @Test
+    @Tag("long")
+    void groupIsCalledAndShownThroughAProxyAtANodeWithoutItsReplica() throws Exception {
+        start(3, options -> {});
         Store berlin = cluster.createGroup("berlin", "default", 1).as(Store.class);
         try (PathPrefixProxy proxy =
                 new PathPrefixProxy("/admin/huck/", cluster.node(0).address())) {

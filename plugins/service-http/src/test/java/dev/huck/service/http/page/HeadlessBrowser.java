@@ -47,8 +47,8 @@ public final class HeadlessBrowser implements AutoCloseable {
                         .findFirst());
     }
 
-    /** Starts Chromium with a temporary profile. */
-    public HeadlessBrowser() {
+    /** Starts Chromium with a temporary profile, and with more arguments if there are any. */
+    public HeadlessBrowser(String... arguments) {
         ChromeOptions options = new ChromeOptions().setBinary(CHROMIUM.orElseThrow());
         options.addArguments(
                 "--headless",
@@ -58,6 +58,7 @@ public final class HeadlessBrowser implements AutoCloseable {
                 "--disable-background-networking",
                 "--disable-component-update",
                 "--disable-sync");
+        options.addArguments(arguments);
         if ("root".equals(System.getProperty("user.name"))) {
             options.addArguments("--no-sandbox"); // Chromium's sandbox refuses to run as root.
         }
