@@ -23,6 +23,10 @@
     </dependency>
     <dependency>
       <groupId>dev.huck</groupId>
+      <artifactId>huck-common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
       <artifactId>service-http</artifactId>
     </dependency>
   </dependencies>

@@ -71,6 +71,26 @@
           </execution>
         </executions>
       </plugin>
+      <!-- The test jar provides the browser to the system tests, which open the pages of the clone and the coordinator. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>browser</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <!-- Maven also resolves the jar if the tests are not compiled. The jar is empty then. -->
+              <skip>false</skip>
+              <includes>
+                <include>**/HeadlessBrowser*</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 

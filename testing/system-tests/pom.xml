@@ -97,6 +97,18 @@
       <artifactId>jedis</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>service-http</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.seleniumhq.selenium</groupId>
+      <artifactId>selenium-chrome-driver</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Tests start the coordinator. This dependency only makes Maven build that first. -->
     <dependency>
       <groupId>dev.huck</groupId>

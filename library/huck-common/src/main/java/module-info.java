@@ -9,6 +9,7 @@ module dev.huck.common {
     exports dev.huck.common to
             dev.huck.bench,
             dev.huck.client,
+            dev.huck.clone.page,
             dev.huck.coordination,
             dev.huck.discovery.mdns,
             dev.huck.example.clone,

@@ -45,6 +45,21 @@ public final class Glob {
     }
 
     /**
+     * The literal prefix of every match, which unlike {@link #prefix} goes on after an escaped byte.
+     *
+     * @return the bytes; may be empty
+     */
+    public byte[] unescapedPrefix() {
+        byte[] prefix = new byte[pattern.length];
+        int length = 0;
+        for (int at = 0; at < pattern.length && "*?[".indexOf(pattern[at]) < 0; at++) {
+            at += pattern[at] == '\\' && at + 1 < pattern.length ? 1 : 0;
+            prefix[length++] = pattern[at];
+        }
+        return Arrays.copyOf(prefix, length);
+    }
+
+    /**
      * Whether the whole text matches. Takes at most pattern length times text length steps, because only the last star
      * needs backtracking: everything before it has already matched as far left as possible.
      *

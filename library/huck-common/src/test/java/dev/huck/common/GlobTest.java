@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.util.Random;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.junit.jupiter.api.Test;
@@ -189,6 +190,17 @@ class GlobTest {
             assertFalse(new Glob(bytes(pattern)).matchesAllWithPrefix(bytes("/a/")), pattern);
         }
         assertFalse(new Glob(bytes("a\\*")).matchesAllWithPrefix(bytes("a*")));
+    }
+
+    @Test
+    void everyMatchBeginsWithTheUnescapedPrefix() {
+        assertEquals("a?b\\", new String(new Glob(bytes("a\\?b\\\\*c")).unescapedPrefix(), ISO_8859_1));
+        RandomGenerator random = new Random(1);
+        for (int i = 0; i < 50_000; i++) {
+            Glob glob = new Glob(bytes(random(random, "a*?[]\\", 5)));
+            String text = random(random, "a*?[]\\", 3);
+            assertTrue(!glob.matches(bytes(text)) || text.startsWith(new String(glob.unescapedPrefix(), ISO_8859_1)));
+        }
     }
 
     private static String prefix(String pattern) {

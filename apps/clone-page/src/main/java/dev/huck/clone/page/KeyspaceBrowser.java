@@ -1,12 +1,14 @@
 package dev.huck.clone.page;
 
 import dev.huck.raft.api.Client;
+import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Result;
 import dev.huck.service.http.DataBrowser;
+import dev.huck.service.http.DataCell;
 import dev.huck.service.http.DataTable;
+import dev.huck.service.http.ReadableKeys;
 import dev.huck.service.http.Request;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -14,17 +16,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Lists the keys of each database. Unlike {@code SCAN}, it omits the keys that the user's patterns do not allow. */
 final class KeyspaceBrowser implements DataBrowser {
     private static final Pattern DATABASE = Pattern.compile("(?m)^db(\\d+):keys=(\\d+)");
-    private static final String FILTER_LABEL = "Keys that begin with";
+    private static final String FILTER_LABEL = "Name, prefix or pattern";
 
-    /** A longer key does not fit into a URL, so it is listed but can't be opened. */
-    private static final int MAX_OPENED_KEY_BYTES = 2_000;
-
-    /** Limits the work for one page if the user may see none of the scanned keys. */
-    private static final int MAX_SCANS_PER_PAGE = 20;
+    private record Row(String item, DataCell name, KeySummary summary) {}
 
     @Override
     public CompletionStage<List<View>> views(Request request) {
@@ -33,25 +32,47 @@ final class KeyspaceBrowser implements DataBrowser {
             Matcher database = DATABASE.matcher(info.asString());
             while (database.find()) {
                 long keys = Long.parseLong(database.group(2));
-                String label = String.format(Locale.ROOT, "Database %s (%,d)", database.group(1), keys);
+                String label = String.format(
+                        Locale.ROOT, "Database %s (%,d %s)", database.group(1), keys, keys == 1 ? "key" : "keys");
                 views.add(new View(database.group(1), label, FILTER_LABEL));
             }
-            return views.isEmpty() ? List.of(new View("0", "Database 0 (0)", FILTER_LABEL)) : views;
+            return views.isEmpty() ? List.of(new View("0", "Database 0 (0 keys)", FILTER_LABEL)) : views;
         });
     }
 
     @Override
     public CompletionStage<DataTable> list(Request request, String view, String filter, String cursor) {
-        String pattern = filter.replaceAll("[\\\\*?\\[\\]]", "\\\\$0") + "*";
+        Client client = request.client();
         return select(request, view)
-                .thenCompose(selected -> scan(request, pattern, cursor.isEmpty() ? "0" : cursor, MAX_SCANS_PER_PAGE));
+                .thenCompose(selected -> ReadableKeys.of(request))
+                .thenCompose(readable -> {
+                    if (readable.patterns().isEmpty()) {
+                        throw new CommandException("NOPERM this user may read no keys");
+                    }
+                    KeySearch search = new KeySearch(client, KeyFilter.parse(filter), readable.patterns(), cursor);
+                    return search.run()
+                            .thenCompose(keys -> describeAll(request, keys))
+                            .thenCompose(rows -> {
+                                DataTable table = table(rows);
+                                if (search.cursor().isEmpty() || rows.size() >= DataTable.PAGE_ROWS) {
+                                    return CompletableFuture.completedFuture(table.next(search.cursor()));
+                                }
+                                CompletionStage<Long> total = search.visitsAllKeys()
+                                        ? client.send("dbsize").thenApply(size -> size.isError() ? 0 : size.asLong())
+                                        : CompletableFuture.completedFuture(0L);
+                                return total.thenApply(
+                                        keys -> table.searching(search.cursor(), search.examined(), keys));
+                            });
+                });
     }
 
     @Override
     public CompletionStage<DataTable> open(Request request, String view, String item, String cursor) {
-        KeyContentReader reader =
-                new KeyContentReader(request.client(), Base64.getUrlDecoder().decode(item.substring(1)));
-        return select(request, view).thenCompose(selected -> reader.page(cursor));
+        String[] parts = item.split(KeyContentReader.ENTRY_SEPARATOR, 2);
+        return select(request, view)
+                .thenCompose(selected -> KeyItems.key(request.client(), parts[0]))
+                .thenApply(key -> new KeyContentReader(request.client(), key))
+                .thenCompose(reader -> parts.length == 1 ? reader.page(cursor) : reader.entry(parts[1], cursor));
     }
 
     /** Every request selects its database, because a proxy sends the requests of several users over one connection. */
@@ -59,62 +80,43 @@ final class KeyspaceBrowser implements DataBrowser {
         return request.client().send("select", database).thenApply(Result::orThrow);
     }
 
-    private static CompletionStage<DataTable> scan(Request request, String pattern, String cursor, int scansLeft) {
-        return request.client()
-                .send("scan", cursor, "match", pattern, "count", DataTable.PAGE_ROWS)
-                .thenCompose(reply -> {
-                    List<Result> parts = KeyContentReader.elements(reply);
-                    String next = parts.get(0).asString();
-                    return describeAll(request, KeyContentReader.elements(parts.get(1)))
-                            .thenCompose(rows -> rows.isEmpty() && !next.equals("0") && scansLeft > 1
-                                    ? scan(request, pattern, next, scansLeft - 1)
-                                    : CompletableFuture.completedFuture(table(rows, next)));
-                });
-    }
-
-    private static DataTable table(List<List<String>> rows, String next) {
+    private static DataTable table(List<Row> rows) {
         DataTable table = new DataTable("Key", "Type", "Size", "Expires in", "Value");
-        rows.forEach(row -> table.row(row.get(0), row.subList(1, row.size()).toArray(String[]::new)));
-        if (rows.isEmpty() && !next.equals("0")) {
-            // SCAN skips ahead only to the part of a prefix before the first escaped character.
-            table.note("No key on this page both matches and is visible to this user, but more pages follow.");
+        for (Row row : rows) {
+            KeySummary key = row.summary();
+            Stream<DataCell> texts =
+                    Stream.of(key.type(), key.size(), key.ttl(), key.preview()).map(DataCell::text);
+            table.row(row.item(), Stream.concat(Stream.of(row.name()), texts).toList());
+            if (!key.refusal().isEmpty()) {
+                table.note(key.refusal());
+            }
         }
-        return table.next(next.equals("0") ? "" : next);
+        return table;
     }
 
-    /** Returns a row for each key that the user may see: the row's item, followed by its cells. */
-    private static CompletionStage<List<List<String>>> describeAll(Request request, List<Result> keys) {
-        // A dry run adds nothing to ACL LOG, which the refusals for a few pages of foreign keys would fill.
+    /** Returns a row for each key that still exists, and that the user may see. */
+    private static CompletionStage<List<Row>> describeAll(Request request, List<byte[]> keys) {
+        // A pattern may belong to a selector without read commands. A dry run adds no refusal to ACL LOG.
         Client trusted = request.node().client();
         String user = request.user().orElse("default");
-        List<CompletableFuture<Optional<List<String>>>> rows = new ArrayList<>();
-        for (Result key : keys) {
-            byte[] name = KeyContentReader.bytes(key);
-            rows.add(trusted.send("acl", "dryrun", user, "type", name)
-                    .thenCompose(verdict -> verdict.asString().equals("OK")
-                            ? describe(request.client(), name)
-                            : CompletableFuture.completedFuture(Optional.<List<String>>empty()))
+        List<CompletableFuture<Optional<Row>>> rows = new ArrayList<>();
+        for (byte[] key : keys) {
+            rows.add(trusted.send("acl", "dryrun", user, "type", key)
+                    .thenCompose(verdict -> {
+                        String text = verdict.asString();
+                        if (text.contains("to run the 'type' command")) {
+                            throw new CommandException("NOPERM " + text);
+                        }
+                        return text.equals("OK")
+                                ? KeySummary.read(request.client(), key)
+                                : CompletableFuture.completedFuture(Optional.<KeySummary>empty());
+                    })
+                    .thenApply(summary -> summary.map(found -> new Row(KeyItems.item(key), DataCell.name(key), found)))
                     .toCompletableFuture());
         }
         return CompletableFuture.allOf(rows.toArray(new CompletableFuture<?>[0]))
                 .whenComplete((done, error) -> trusted.close())
                 .thenApply(done ->
                         rows.stream().flatMap(row -> row.join().stream()).toList());
-    }
-
-    private static CompletionStage<Optional<List<String>>> describe(Client client, byte[] key) {
-        // The first character keeps the item of the empty key from being empty.
-        String item = key.length > MAX_OPENED_KEY_BYTES
-                ? ""
-                : "k" + Base64.getUrlEncoder().withoutPadding().encodeToString(key);
-        return new KeyContentReader(client, key)
-                .summary()
-                .thenApply(summary -> summary.map(found -> List.of(
-                        item,
-                        DataTable.text(key, DataTable.CELL_BYTES),
-                        found.type(),
-                        found.size(),
-                        found.ttl(),
-                        found.preview())));
     }
 }

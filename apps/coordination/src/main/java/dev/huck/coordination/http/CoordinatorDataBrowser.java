@@ -1,10 +1,12 @@
 package dev.huck.coordination.http;
 
+import dev.huck.raft.api.Client;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Result;
 import dev.huck.service.http.DataBrowser;
 import dev.huck.service.http.DataTable;
+import dev.huck.service.http.ReadableKeys;
 import dev.huck.service.http.Request;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -23,13 +25,26 @@ final class CoordinatorDataBrowser implements DataBrowser {
 
     @Override
     public CompletionStage<List<View>> views(Request request) {
-        return request.client().send("list-namespaces").thenApply(reply -> {
-            List<Result> names = reply instanceof Result.Array array ? array.elements() : List.of();
-            List<View> views = names.stream()
-                    .flatMap(name -> VIEWS.stream().map(view -> inNamespace(name.asString(), view)))
+        return namespaces(request).thenCombine(ReadableKeys.of(request), (reply, readable) -> {
+            List<View> views = TableCells.elements(reply).stream()
+                    .map(Result::asString)
+                    .filter(name -> !readable.patterns(name).isEmpty())
+                    .flatMap(name -> VIEWS.stream().map(view -> inNamespace(name, view)))
                     .toList();
-            return views.isEmpty() ? VIEWS : views;
+            if (views.isEmpty()) {
+                throw new CommandException("NOPERM this user may read no paths");
+            }
+            return views;
         });
+    }
+
+    /** A user who may view the page sees the names of all groups there, and so needs no right to list them. */
+    private static CompletionStage<Result> namespaces(Request request) {
+        if (!request.mayWatch()) {
+            return request.client().send("list-namespaces");
+        }
+        Client trusted = request.node().client();
+        return trusted.send("list-namespaces").whenComplete((reply, error) -> trusted.close());
     }
 
     private static View inNamespace(String name, View view) {
@@ -50,9 +65,17 @@ final class CoordinatorDataBrowser implements DataBrowser {
             throw new CommandException("ERR there is no such view: reload the page");
         }
         String path = filter.startsWith("/") ? filter : "/" + filter;
-        return view.equals("keys")
-                ? new TreeTables(request.client()).list(path, cursor)
-                : LockTables.list(request.client(), view, path, cursor);
+        return ReadableKeys.of(request).thenCompose(keys -> {
+            ReadablePaths readable = new ReadablePaths(keys.patterns(group(id)));
+            return view.equals("keys")
+                    ? new TreeTables(request.client()).list(path, cursor, readable)
+                    : LockTables.list(request.client(), view, withoutFinalStar(path), cursor, readable);
+        });
+    }
+
+    /** A user of Redis writes a prefix with a star. */
+    private static String withoutFinalStar(String prefix) {
+        return prefix.endsWith("*") ? prefix.substring(0, prefix.length() - 1) : prefix;
     }
 
     @Override

@@ -1,11 +1,13 @@
 package dev.huck.coordination.http;
 
 import dev.huck.raft.api.Result;
+import dev.huck.service.http.DataCell;
 import dev.huck.service.http.DataTable;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the replies of commands to cells of the status page's tables. */
@@ -27,23 +29,25 @@ final class TableCells {
         return fields;
     }
 
-    static String cell(String text) {
-        return DataTable.text(text.getBytes(StandardCharsets.UTF_8), DataTable.CELL_BYTES);
+    static DataCell path(String path) {
+        return DataCell.name(path.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns a number or string as a cell; an absent field is an empty cell. */
-    static String cell(@Nullable Result value) {
+    static DataCell cell(@Nullable Result value) {
+        return value instanceof Result.Bulk bulk ? DataCell.value(bulk.bytes()) : DataCell.text(text(value));
+    }
+
+    /** Returns a number or a word of the coordinator, which needs no escapes; an absent field is empty. */
+    static String text(@Nullable Result value) {
         if (value instanceof Result.Int number) {
             return Long.toString(number.value());
         }
-        if (value instanceof Result.Simple simple) {
-            return cell(simple.text());
-        }
-        return value instanceof Result.Bulk bulk ? DataTable.text(bulk.bytes(), DataTable.CELL_BYTES) : "";
+        return value instanceof Result.Simple || value instanceof Result.Bulk ? value.asString() : "";
     }
 
-    static String seconds(@Nullable Result value) {
-        return value == null ? "" : cell(value) + " s";
+    static String duration(@Nullable Result seconds) {
+        return seconds == null ? "" : DataTable.duration(TimeUnit.SECONDS.toMillis(seconds.asLong()));
     }
 
     /** Parses a cursor that counts the rows or bytes of the previous pages. */

@@ -48,11 +48,16 @@ record TreeNodeReadCommands<C extends TreeNodeContent>(TreeStore tree, CommandTa
     }
 
     private void run(ReadContext context, Command command, Reply reply, ResultWriter<C> answer) {
-        TreePath path = TreePath.of(command, 1);
-        TreeNode root = tree.state().root();
-        C content = TreeNodeContent.require(type, root.item(path, context), path);
+        C content = content(context, command);
+        TreeNode node = tree.state().root().find(TreePath.of(command, 1));
         reply.array(2);
         answer.write(content, command, reply);
-        reply.integer(Objects.requireNonNull(root.find(path)).version());
+        reply.integer(Objects.requireNonNull(node).version());
+    }
+
+    /** Returns the content at the command's path. */
+    C content(ReadContext context, Command command) {
+        TreePath path = TreePath.of(command, 1);
+        return TreeNodeContent.require(type, tree.state().root().item(path, context), path);
     }
 }

@@ -4,10 +4,12 @@ import dev.huck.coordination.tree.state.TreeNodeContent;
 import dev.huck.coordination.tree.state.TreePath;
 import dev.huck.coordination.tree.state.TreeStore;
 import dev.huck.coordination.tree.state.TreeTransaction;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Reply;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The {@code QUEUE} commands, for nodes that hold a first-in, first-out queue. */
@@ -30,6 +32,22 @@ final class TreeQueueCommands {
                 "queue|len",
                 (queue, command, reply) -> reply.integer(queue.values().size()),
                 "Returns the number of values.");
+        table.read(
+                "queue|range",
+                Arity.arity(4),
+                (context, command, reply) -> range(lookup.content(context, command), command, reply),
+                spec -> spec.keys(2, 2, 1)
+                        .check(command -> TreePath.of(command, 1))
+                        .help("Returns a page of a queue's values, from the front.", "path", "offset", "count"));
+    }
+
+    private static void range(TreeNodeContent.ValueQueue queue, Command command, Reply reply) {
+        long offset = TreeLimits.number("the offset", 0, Integer.MAX_VALUE, command, 2);
+        long count = TreeLimits.number("the count", 1, Integer.MAX_VALUE, command, 3);
+        int size = queue.values().size();
+        reply.value(IntStream.range((int) Math.min(offset, size), (int) Math.min(offset + count, size))
+                .mapToObj(queue.values()::get)
+                .toList());
     }
 
     private static byte @Nullable [] at(TreeNodeContent.ValueQueue queue, int index) {

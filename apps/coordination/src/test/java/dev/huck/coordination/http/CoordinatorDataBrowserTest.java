@@ -84,18 +84,22 @@ class CoordinatorDataBrowserTest {
     void pagesContainEveryPathAndMemberOnce() throws IOException {
         long keys = metric("keys");
         NODE.send("create", "set", "/set").orThrow();
+        NODE.send("create", "queue", "/queue").orThrow();
         for (String number : NUMBERS) {
             NODE.send("blob", "put", "/many/" + number, "v" + number).orThrow();
             NODE.send("set", "insert", "/set", "v" + number).orThrow();
+            NODE.send("queue", "push", "/queue", "v" + number).orThrow();
         }
         assertEquals(NUMBERS, allPages("keys&filter=many/", "\"v(\\d+)"));
         assertEquals(NUMBERS, allPages("keys&item=/set", "\"v(\\d+)"));
+        assertEquals(NUMBERS, allPages("keys&item=/queue", "\"v(\\d+)"));
+        assertEquals(List.of(), TableCells.elements(NODE.send("queue", "range", "/queue", 70, 1)));
         assertEquals(
                 List.of("v1010", "v1011"),
                 TableCells.elements(NODE.send("set", "range", "/set", 10, 2)).stream()
                         .map(Result::asString)
                         .toList());
-        assertEquals(keys + NUMBERS.size() + 1, metric("keys"));
+        assertEquals(keys + NUMBERS.size() + 2, metric("keys"));
     }
 
     @Test
@@ -112,6 +116,8 @@ class CoordinatorDataBrowserTest {
         assertEquals(List.of(), allPages("keys&filter=/tree", "(deep)"));
         assertContains("\"filter\":\"/tree\"", get(DATA + "keys", ADMIN));
 
+        assertContains("/tre does not exist", get(DATA + "keys&filter=/tre", ADMIN));
+
         NODE.send("blob", "put", "/tree/1001", "own").orThrow();
         assertContains("\"own\"],\"filter\":\"/tree/1001\"", get(DATA + "keys&filter=/tree", ADMIN));
         assertEquals(List.of("/tree"), allPages("keys&filter=/tree/1001", "\"filter\":\"([^\"]+)"));
@@ -125,7 +131,7 @@ class CoordinatorDataBrowserTest {
         long locks = metric("locks");
         NUMBERS.forEach(number -> acquire("/job", "w" + number));
         assertEquals(NUMBERS, allPages("lock&filter=/job", "\"w(\\d+)"));
-        String page = get(DATA + "lock&filter=/job", ADMIN);
+        String page = get(DATA + "lock&filter=/jo*", ADMIN);
         assertContains("\"/job\",\"holds\",\"w1000\"", page);
         assertContains("\"/job\",\"waits, number 1\",\"w1001\"", page);
         assertEquals(sessions + NUMBERS.size(), metric("sessions"));
@@ -144,7 +150,7 @@ class CoordinatorDataBrowserTest {
         assertEquals(
                 List.of("/paged/1011", "/paged/1012"),
                 page.stream()
-                        .map(lock -> TableCells.cell(TableCells.fields(lock).get("path")))
+                        .map(lock -> TableCells.text(TableCells.fields(lock).get("path")))
                         .toList());
     }
 
@@ -158,12 +164,62 @@ class CoordinatorDataBrowserTest {
         String page = get(DATA + "keys&item=/app/open", "app:pw");
         assertContains("mine", page);
         assertFalse(page.contains("theirs"), page);
-        for (String query :
-                List.of("keys", "keys&filter=/app", "keys&item=/app/closed", "lock", "lock&filter=/foreign")) {
+        acquire("/app/open", "exact");
+        acquire("/app/open/below", "below");
+        for (String query : List.of("keys", "keys&filter=/app")) {
+            assertContains("\"mine\"],\"filter\":\"/app/open\"", get(DATA + query, "app:pw"));
+            assertFalse(get(DATA + query, "app:pw").contains("closed"));
+        }
+        String locks = get(DATA + "lock", "app:pw");
+        assertTrue(locks.matches(".*\"exact\".*\"below\".*") && !locks.contains("foreign"), locks);
+        for (String query : List.of("keys&filter=/other", "keys&item=/app/closed", "lock&filter=/foreign")) {
             assertContains("403 NOPERM", get(DATA + query, "app:pw"));
         }
         assertContains("401 NOAUTH", get(DATA + "keys", ""));
+        assertContains("401 NOAUTH", get(DATA, ""));
         assertContains("400 ERR there is no such view", get(DATA + "delete", ADMIN));
+    }
+
+    @Test
+    void semaphoreShowsItsPermitsAndABarrierItsParties() throws IOException {
+        String session = NODE.send("session", "open", "ttl", 3_600).asString();
+        NODE.send("semaphore", "set", "/exports", 5).orThrow();
+        assertContains("\"free\",\"0 of 5 (5 free)\"", get(DATA + "semaphore", ADMIN));
+        NODE.send("semaphore", "acquire", "/exports", "permits", 2, "session", session)
+                .orThrow();
+        assertContains("\"holds\",\"2 of 5 (3 free)\"", get(DATA + "semaphore", ADMIN));
+        NODE.send("barrier", "await", "/start", 3, "session", session, "queue").orThrow();
+        assertContains("\"waits, number 1\",\"3\"", get(DATA + "barrier", ADMIN));
+    }
+
+    @Test
+    void userChoosesAmongTheNamespacesThatItMayRead() throws IOException {
+        NODE.createGroup("shop", "default", 0);
+        NODE.createGroup("bank", "default", 0);
+        try {
+            NODE.send(
+                            "acl",
+                            "setuser",
+                            "observer",
+                            "on",
+                            ">pw",
+                            "%R~*",
+                            "+@read",
+                            "+@connection",
+                            "-@dangerous",
+                            "+info")
+                    .orThrow();
+            assertContains("shop: Locks", get(DATA, "observer:pw"));
+            assertContains("200 {", get(DATA + "bank/lock", "observer:pw"));
+            NODE.send("acl", "setuser", "clerk", "on", ">pw", "+info", "(group=sh* ~* +@all)")
+                    .orThrow();
+            String views = get(DATA, "clerk:pw");
+            assertContains("{\"views\":[{\"id\":\"shop/keys\"", views);
+            assertFalse(views.contains("bank"), views);
+        } finally {
+            List.of("shop", "bank")
+                    .forEach(name -> NODE.send("drop-namespace", name).orThrow());
+        }
     }
 
     @Test

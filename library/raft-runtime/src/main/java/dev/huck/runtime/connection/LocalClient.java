@@ -2,6 +2,7 @@ package dev.huck.runtime.connection;
 
 import dev.huck.common.DeadlockCheckedFuture;
 import dev.huck.common.ForwardingAware;
+import dev.huck.common.NoTouchAware;
 import dev.huck.common.PermissionHolder;
 import dev.huck.common.WaitingCommands;
 import dev.huck.raft.api.Answer;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * An in-process client: a connection that returns replies as values. A lock serializes the sending threads. Futures are
  * completed outside the lock, because their callbacks may send further commands.
  */
-public final class LocalClient implements InternalClient, ForwardingAware, PermissionHolder {
+public final class LocalClient implements InternalClient, ForwardingAware, NoTouchAware, PermissionHolder {
     /** Without a limit, a long reply would fill the heap, and any thread could then fail. */
     private static final long MAX_REPLY_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
@@ -357,6 +358,16 @@ public final class LocalClient implements InternalClient, ForwardingAware, Permi
     @Override
     public void setForwardedFor(String address) {
         session.audit().setForwardedFor(address);
+    }
+
+    @Override
+    public void setNoTouch(boolean isOn) {
+        lock.lock();
+        try {
+            session.noTouch(isOn);
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Runs on the state machine thread, which runs no task until the node has started. */

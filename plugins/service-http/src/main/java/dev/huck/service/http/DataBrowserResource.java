@@ -2,6 +2,7 @@ package dev.huck.service.http;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import dev.huck.common.NoTouchAware;
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Result;
@@ -11,16 +12,19 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** Serves a {@link DataBrowser} to the status page. The requests and responses are private to that page. */
 public final class DataBrowserResource implements Resource {
     private static final JsonFactory JSON = new JsonFactory();
 
     private static final int MAX_FORM_BYTES = 1 << 20;
+    private static final int MAX_REQUESTS_FOR_A_CELL = 10;
 
     private final DataBrowser browser;
 
@@ -60,9 +64,18 @@ public final class DataBrowserResource implements Resource {
 
     @Override
     public CompletionStage<Response> answer(Request request) {
+        // The page reads its keys every second, which would make them the last to be evicted.
+        setNoTouch(request, true);
         return CompletableFuture.completedFuture(request)
                 .thenCompose(this::read)
+                .whenComplete((response, error) -> setNoTouch(request, false))
                 .exceptionally(DataBrowserResource::failure);
+    }
+
+    private static void setNoTouch(Request request, boolean isOn) {
+        if (request.client() instanceof NoTouchAware client) {
+            client.setNoTouch(isOn);
+        }
     }
 
     private CompletionStage<Response> read(Request request) {
@@ -74,22 +87,36 @@ public final class DataBrowserResource implements Resource {
         String item = first(parameters, "item");
         String cursor = first(parameters, "cursor");
         String digest = first(parameters, "cell");
-        CompletionStage<DataTable> page = item.isEmpty()
-                ? browser.list(request, view, first(parameters, "filter"), cursor)
-                : browser.open(request, view, item, cursor);
-        return page.thenApply(table -> digest.isEmpty() ? table : cell(table, digest, first(parameters, "part")))
-                .thenApply(table -> response(table::write));
+        Function<String, CompletionStage<DataTable>> pages = at -> item.isEmpty()
+                ? browser.list(request, view, first(parameters, "filter"), at)
+                : browser.open(request, view, item, at);
+        CompletionStage<DataTable> page = digest.isEmpty()
+                ? pages.apply(cursor)
+                : findCell(pages, cursor, digest, MAX_REQUESTS_FOR_A_CELL)
+                        .thenApply(cell -> cell.page(first(parameters, "part")));
+        return page.thenApply(table -> response(table::write));
     }
 
     private static String first(Map<String, List<String>> parameters, String name) {
         return parameters.getOrDefault(name, List.of("")).get(0);
     }
 
-    /** A cell is named by its content, because another value may have taken its row since the user saw it. */
-    private static DataTable cell(DataTable table, String digest, String part) {
-        return table.cell(digest)
-                .orElseThrow(() -> new CommandException("ERR this value has changed, or has left its page"))
-                .page(part);
+    /**
+     * A cell is named by its content, because another value may have taken its row since the user saw it. Later pages are
+     * read too, because new rows may have come before it, or a search may get less far in the same time.
+     */
+    private static CompletionStage<DataCell> findCell(
+            Function<String, CompletionStage<DataTable>> pages, String cursor, String digest, int requestsLeft) {
+        return pages.apply(cursor).thenCompose(table -> {
+            Optional<DataCell> cell = table.cell(digest);
+            if (cell.isPresent()) {
+                return CompletableFuture.completedFuture(cell.get());
+            }
+            if (table.nextCursor().isEmpty() || requestsLeft == 1) {
+                throw new CommandException("ERR this value has changed, or has left its page");
+            }
+            return findCell(pages, table.nextCursor(), digest, requestsLeft - 1);
+        });
     }
 
     /** Converts a failure, which a {@link CompletionException} wraps, unless it is a fault of the browser. */

@@ -180,6 +180,10 @@ public final class DataTable {
         return minutes > 0 ? minutes + " min " + seconds % 60 + " s" : seconds + " s";
     }
 
+    String nextCursor() {
+        return next;
+    }
+
     void range(String sentence) {
         range = sentence;
     }

@@ -14,6 +14,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.command.KeySpec;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -78,7 +79,9 @@ public final class ScanCommands {
     }
 
     private void scan(ReadContext context, Command command, Reply reply) {
-        ScanOptions options = ScanOptions.of(command, 0);
+        ScanOptions asked = ScanOptions.of(command, 0);
+        // A script may store what a scan returns, so the pages of a scan in the log must never change.
+        ScanOptions options = context instanceof WriteContext ? asked : asked.withUnescapedPrefix();
         ScannedKeys keys = new ScannedKeys.OfDatabase(context, database);
         Position from = cursors.next(context, options, keys);
         ScanPage page =

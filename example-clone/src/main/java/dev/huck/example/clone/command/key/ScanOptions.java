@@ -75,6 +75,10 @@ record ScanOptions(
         return new ScanOptions(0, pattern, Long.MAX_VALUE, type, omitsValues);
     }
 
+    ScanOptions withUnescapedPrefix() {
+        return new ScanOptions(cursor, pattern.withUnescapedPrefix(), count, type, omitsValues);
+    }
+
     boolean allows(StoredValue.DataType kind) {
         return type == null || type.equalsIgnoreCase(kind.typeName);
     }

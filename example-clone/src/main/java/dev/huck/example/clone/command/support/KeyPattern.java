@@ -18,6 +18,17 @@ public final class KeyPattern {
         matchesAll = Arrays.equals(pattern, new byte[] {'*'});
     }
 
+    private KeyPattern(KeyPattern other, byte[] prefix) {
+        this.glob = other.glob;
+        this.prefix = prefix;
+        this.matchesAll = other.matchesAll;
+    }
+
+    /** Returns a pattern with the same matches whose prefix includes escaped characters, so that a scan visits fewer keys. */
+    public KeyPattern withUnescapedPrefix() {
+        return new KeyPattern(this, glob.unescapedPrefix());
+    }
+
     /** Returns the literal prefix of the pattern. No key that sorts before the prefix matches. */
     public byte[] first() {
         return prefix;

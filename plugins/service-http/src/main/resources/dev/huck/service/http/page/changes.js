@@ -2,7 +2,7 @@
 
 import { askFirst } from './confirm.js';
 import { Refused, source } from './source.js';
-import { byId, element, linkToPage, named, plural, setText } from './words.js';
+import { byId, element, linkToPage, named, plural, sentence, setText } from './words.js';
 
 const CHOICES = {
   transfer: ['Transfer leadership', 'Makes this member the leader. Writes pause briefly.'],
@@ -56,6 +56,7 @@ async function run(change, member, title) {
   try {
     await source.change(change, member);
     setText(byId('outcome'), 'Done.');
+    if (change === 'remove') byId('choices').replaceChildren();
   } catch (problem) {
     setText(byId('outcome'), `${problem instanceof Refused ? 'Not done' : 'May have been done'}: ${problem.message}`);
   } finally {
@@ -65,7 +66,7 @@ async function run(change, member, title) {
 
 /** Opens the dialog for a member, or for adding a member if the argument is null. */
 export function manage(member) {
-  setText(byId('subject'), member === null ? 'Add a member' : cluster.nameAt(member));
+  setText(byId('subject'), member === null ? 'Add a member' : sentence(named(cluster.nameAt(member))));
   setText(byId('outcome'), '');
   setText(byId('about'), '');
   byId('which').hidden = member !== null;
@@ -74,7 +75,7 @@ export function manage(member) {
   if (!applicable.length) {
     const elsewhere = source.isHome ? member : cluster.node;
     const why = source.isHome ? 'No action is available on this page' : `${location.host} is not responding`;
-    byId('about').replaceChildren(`${why}: `, linkToPage(elsewhere, cluster.nameAt(elsewhere)), '.');
+    byId('about').replaceChildren(`${why}: `, linkToPage(elsewhere, named(cluster.nameAt(elsewhere))), '.');
     byId('which').hidden = true;
   }
   byId('change').showModal();

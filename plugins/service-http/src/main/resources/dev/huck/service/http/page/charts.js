@@ -1,7 +1,7 @@
 // Draws the throughput, latency, memory and disk of the chosen node over the last hour.
 
 import { source } from './source.js';
-import { byId, clock, duration, element, linkToPage, rate, setText, size, span } from './words.js';
+import { byId, clock, duration, element, linkToPage, named, rate, setText, size, span } from './words.js';
 
 const HOUR_MILLIS = 3_600_000;
 const MIN_SHOWN_MILLIS = 60_000;
@@ -88,7 +88,7 @@ function figure(chart, history, shown) {
 function draw(history) {
   const oldest = history.points[0]?.age ?? 0;
   const shown = Math.min(HOUR_MILLIS, Math.max(1, Math.ceil(oldest / MIN_SHOWN_MILLIS)) * MIN_SHOWN_MILLIS);
-  setText(byId('measured'), `of ${cluster.nameAt(history.node)}${oldest < HOUR_MILLIS - MIN_SHOWN_MILLIS ? ', since it started' : ''}`);
+  setText(byId('measured'), `of ${named(cluster.nameAt(history.node))}${oldest < HOUR_MILLIS - MIN_SHOWN_MILLIS ? ', since it started' : ''}`);
   byId('charts').replaceChildren(...CHARTS.map((chart) => figure(chart, history, shown)));
   showMemory(history.memory ?? []);
 }
@@ -106,7 +106,7 @@ function showMemory(parts) {
 
 /** The member may be down or of an earlier release, or it may refuse a page that was not opened at a member's address. */
 function showLink(address) {
-  const name = cluster.nameAt(address);
+  const name = named(cluster.nameAt(address));
   const why = `The charts of ${name} can’t be read from here: `;
   setText(byId('measured'), `of ${name}`);
   byId('charts').replaceChildren();

@@ -15,7 +15,7 @@ const MAX_QUERY_LENGTH = 3000;
 const PAUSE_FACTOR = 10;
 
 /** A search of several requests that has taken longer is repeated only when the user asks. */
-const MAX_REPEATED_SEARCH_MILLIS = 1000;
+const MAX_REPEATED_SEARCH_MILLIS = 3000;
 
 let path = '';
 let views = [];
@@ -126,7 +126,8 @@ async function readPage(signal, showsProgress) {
     if (!goesOn || showsProgress) {
       readTime = time;
       setText(byId('unread'), '');
-      showPage({ ...table, rows, note: table.note || (rows.length || goesOn ? '' : place.cursor ? 'Nothing more was found.' : 'Nothing was found.') });
+      const nothing = `Nothing${place.cursor ? ' more' : ''} was found${place.filter && !place.item ? ` for “${place.filter}”` : ''}.`;
+      showPage({ ...table, rows, next: goesOn ? '' : table.next, note: `${rows.length || goesOn ? '' : nothing} ${table.note}`.trim() });
     }
     if (!goesOn) {
       isIncomplete = false;
@@ -162,7 +163,8 @@ async function follow() {
         const isSearch = await readPage(signal, isFirst || !readTime);
         const millis = performance.now() - start;
         if (isSearch && millis > MAX_REPEATED_SEARCH_MILLIS) return stop();
-        if (!isFirst) pause = Math.max(pause, PAUSE_FACTOR * Math.min(millis, LATE_MILLIS));
+        // The first read of a plain page may be slow only because the node has not compiled its code yet.
+        if (isSearch || !isFirst) pause = Math.max(pause, PAUSE_FACTOR * Math.min(millis, LATE_MILLIS));
       }
     } catch (problem) {
       if (signal.aborted) return;
@@ -182,7 +184,7 @@ function show(params) {
   place = Object.fromEntries(params);
   byId('filter').value = place.filter ?? '';
   const isOpened = Boolean(place.item || place.cell);
-  byId('back').hidden = !isOpened;
+  byId('opened').hidden = !isOpened;
   setText(byId('item'), isOpened ? (place.name ?? '') : '');
   setText(byId('unread'), '');
   setText(byId('note'), '');
@@ -194,8 +196,9 @@ function show(params) {
 }
 
 /** Opens a row or a cell, and remembers where the button Back leads. */
-function descend(params) {
-  go('data', { view: place.view, filter: place.filter, ...params }, { state: { parent: { place, state: history.state } } });
+function descend(params, title) {
+  const name = place.name ? `${place.name}: ${title}` : title;
+  go('data', { view: place.view, filter: place.filter, ...params, name }, { state: { parent: { place, state: history.state } } });
   byId('back').focus();
 }
 
@@ -239,8 +242,8 @@ addTab({
 });
 
 listenToRows(
-  ({ item, filter, view, cells }) => (filter || view ? go('data', { view: view ?? place.view, filter }) : descend({ item, name: cells[0] || '(empty name)' })),
-  ({ cursor, digests, cells }, i, column) => descend({ item: place.item, cursor, cell: digests[i], name: [place.name, i ? `${column} of ${cells[0]}` : column].filter(Boolean).join(': ') }),
+  ({ item, filter, view, cells }) => (filter || view ? go('data', { view: view ?? place.view, filter }) : descend({ item }, cells[0] || '(empty name)')),
+  ({ cursor, digests, cells }, i, columns) => descend({ item: place.item, cursor, cell: digests[i] }, i ? `${columns[0]} ${cells[0]}, ${columns[i]}` : columns[0]),
 );
 byId('next').addEventListener('click', () => turnPage(true));
 byId('previous').addEventListener('click', () => turnPage(false));

@@ -1,7 +1,7 @@
 // Shows the leader history and the recent events of the node that is being polled.
 
 import { source } from './source.js';
-import { byId, clock, element, plural, setText, span } from './words.js';
+import { byId, clock, element, named, plural, setText, span } from './words.js';
 
 const MAX_TIMELINE_MILLIS = 10 * 60_000;
 const MIN_TIMELINE_MILLIS = 60_000;
@@ -77,7 +77,7 @@ function showEvents(received) {
         const item = element('li', event.bad ? 'bad' : '');
         const time = element('time', '', clock.format(event.time));
         time.dateTime = new Date(event.time).toISOString();
-        item.append(time, element('span', '', textOf(event)));
+        item.append(time, element('span', '', textOf(event).replace(/^\d+ (is|has) /, 'Node $&')));
         return item;
       }),
     );
@@ -88,7 +88,7 @@ function showEvents(received) {
 
 export function showHistory(cluster, events) {
   name = cluster.nameAt;
-  setText(byId('witness'), `seen by ${name(cluster.node)}`);
+  setText(byId('witness'), `seen by ${named(name(cluster.node))}`);
   setText(byId('led'), cluster.groups ? 'of the default group' : '');
   showLeaderHistory(events, cluster.time, cluster.members.map((member) => member.address));
   showEvents(events);

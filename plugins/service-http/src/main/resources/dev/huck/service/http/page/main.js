@@ -50,7 +50,7 @@ async function pollHistory() {
   if (!history || !byId('login').hidden) return;
   const { program, version, huck_version: huck } = history;
   setText(byId('program'), program ? (version === huck ? `Huck ${program}` : program) : 'Huck');
-  setText(byId('version'), version === huck ? version : `${version} on Huck ${huck}`);
+  setText(byId('version'), version === 'unknown' ? '' : version === huck ? version : `${version} on Huck ${huck}`);
   showCharts(history);
   if (program === 'clone') source.json('/page/standby').then(showStandby, () => showStandby(null));
   offerTabs(program);
@@ -79,8 +79,8 @@ function noticeOfFailure(problem) {
   if (!cluster || !byId('login').hidden) return notice(`${location.host} is not responding.`);
   const asOf = `Showing the status as of ${clock.format(lastResponseTime)}.`;
   const others = cluster.members.filter((member) => member.address !== cluster.node);
-  if (source.isAtMemberAddress || !others.length) return notice(`No member is responding. ${asOf}`);
-  return notice(`${location.host} is not responding. The other members may be running, but they can’t be read from a page at this address. ${asOf}`, others);
+  if (source.mayReadAllMembers || !others.length) return notice(`No member is responding. ${asOf}`);
+  return notice(`${location.host} is not responding. The other members may be running, but this page can’t read them. ${asOf}`, others);
 }
 
 async function poll() {

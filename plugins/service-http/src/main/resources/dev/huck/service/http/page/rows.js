@@ -38,13 +38,13 @@ export function showRows(columns, rows) {
   });
 }
 
-/** Calls openRow(row) or openCell(row, index, column) when the user clicks a name or a value that is cut. */
+/** Calls openRow(row) or openCell(row, index, columns) when the user clicks a name or a value that is cut. */
 export function listenToRows(openRow, openCell) {
   byId('rows').addEventListener('click', ({ target }) => {
     if (target.tagName !== 'BUTTON' || byId('rows').ariaBusy) return;
     const row = shown.rows[target.closest('tr').sectionRowIndex];
     const { cellIndex } = target.closest('td');
-    if (target.className === 'whole') openCell(row, cellIndex, shown.columns[cellIndex]);
+    if (target.className === 'whole') openCell(row, cellIndex, shown.columns);
     else openRow(row);
   });
 }

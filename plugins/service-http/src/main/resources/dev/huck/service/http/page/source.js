@@ -49,6 +49,7 @@ class Source {
   members = [];
   events = []; // those of the node and those of the cluster, which are numbered separately
   isAnswered = false; // whether the latest poll got a response
+  isBlocked = false; // whether the content security policy has blocked a member, which has joined since the page was loaded
 
   login(user, password) {
     const both = new TextEncoder().encode(`${user || 'default'}:${password}`);
@@ -78,9 +79,9 @@ class Source {
     return this.at === this.home;
   }
 
-  /** Whether the page was opened at a member's own address. The other members refuse a page at any other address. */
-  get isAtMemberAddress() {
-    return this.members.some((address) => URL.parse(originOf(address))?.origin === location.origin);
+  /** Whether the page may read each member. The other members refuse a page that was not opened at a member's own address. */
+  get mayReadAllMembers() {
+    return !this.isBlocked && this.members.some((address) => URL.parse(originOf(address))?.origin === location.origin);
   }
 
   /** Returns the cluster's status from the first member that responds. */
@@ -181,3 +182,4 @@ class Source {
 }
 
 export const source = new Source();
+addEventListener('securitypolicyviolation', () => (source.isBlocked = true));

@@ -73,6 +73,49 @@ public final class HeadlessBrowser implements AutoCloseable {
         driver.get(url);
     }
 
+    public void back() {
+        driver.navigate().back();
+    }
+
+    public void reload() {
+        driver.navigate().refresh();
+    }
+
+    /** Replaces the text of a field, and presses Enter. */
+    public void submit(String selector, String text) {
+        driver.executeScript(
+                "Object.assign(document.querySelector(arguments[0]), { value: arguments[1] }).focus()", selector, text);
+        press(Keys.ENTER);
+    }
+
+    public void logIn(String user, String password) {
+        awaitText("#login", "Password");
+        driver.executeScript("document.querySelector('#user').value = arguments[0]", user);
+        submit("#password", password);
+    }
+
+    /** Waits until one of the elements at a selector begins with a text, and clicks that element or chooses that option. */
+    public void choose(String selector, String text) {
+        String script = """
+                const found = [...document.querySelectorAll(arguments[0])].find((each) => each.textContent.startsWith(arguments[1]));
+                if (!found || found.closest('[hidden], [aria-busy], :disabled')) return false;
+                if (found.tagName === 'OPTION') Object.assign(found.parentNode, { value: found.value }).dispatchEvent(new Event('change'));
+                else found.click();
+                return true;
+                """;
+        await(text + " in " + selector, () -> (Boolean) driver.executeScript(script, selector, text));
+    }
+
+    /** Saves the view wide and narrow in {@code target/page}, and asserts that it fits both screens. */
+    public void saveScreenshots(String name) throws IOException {
+        for (int width : new int[] {390, 1280}) {
+            emulateScreen(width, 800, false);
+            saveScreenshot(Path.of("target", "page", name + "-" + width + ".png"));
+            String fits = evaluate("document.documentElement.scrollWidth <= document.documentElement.clientWidth");
+            assertTrue(Boolean.parseBoolean(fits), name + " is wider than " + width + " pixels");
+        }
+    }
+
     /** Evaluates a JavaScript expression in the page and returns its value as text. */
     public String evaluate(String expression) {
         return String.valueOf(driver.executeScript("return String(" + expression + ")"));

@@ -362,7 +362,7 @@ class StatusPageBrowserTest {
         start();
         browser.open("http://" + address(cluster.leader()) + "/#data");
         browser.awaitText("#login", "Password");
-        logIn("default", password);
+        browser.logIn("default", password);
         browser.awaitText("#rows", TestDataBrowser.MARKUP + " on page 1");
         browser.click("#next");
         browser.awaitText("#rows", "on page 2");
@@ -435,12 +435,6 @@ class StatusPageBrowserTest {
         }
     }
 
-    private void logIn(String user, String secret) {
-        browser.evaluate("document.querySelector('#user').value = '" + user + "'");
-        browser.evaluate("document.querySelector('#password').value = '" + secret + "'");
-        browser.click("#login button");
-    }
-
     @Test
     void readOnlyUserCanLogInAndSeesNoAdminControls() throws IOException {
         password = "a long one";
@@ -452,9 +446,9 @@ class StatusPageBrowserTest {
         browser.awaitText("#login", "Password");
         assertEquals("", browser.text("#cluster"));
         browser.saveScreenshot(SCREENSHOTS.resolve("login.png"));
-        logIn("watcher", "wrong");
+        browser.logIn("watcher", "wrong");
         browser.awaitText("#refused", "Login refused");
-        logIn("watcher", "another");
+        browser.logIn("watcher", "another");
         browser.awaitText("#detail", "all 3 members are responding");
         assertEquals("", browser.text("#add") + browser.text("#members button"));
 
