@@ -248,9 +248,9 @@ class ClusterCallTest {
         long add(long pieces, @Since(2) Optional<Long> bonus);
 
         @Read
-        Total total();
+        NewTotal total();
 
-        record Total(long pieces, @Since(2) @Nullable Long capacity) {}
+        record NewTotal(long pieces, @Since(2) @Nullable Long capacity) {}
     }
 
     public static final class NewState implements New {
@@ -263,8 +263,8 @@ class ClusterCallTest {
         }
 
         @Override
-        public Total total() {
-            return new Total(sum, Long.MAX_VALUE);
+        public NewTotal total() {
+            return new NewTotal(sum, Long.MAX_VALUE);
         }
     }
 
