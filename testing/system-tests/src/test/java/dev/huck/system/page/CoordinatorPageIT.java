@@ -35,9 +35,12 @@ class CoordinatorPageIT {
 
     @AfterEach
     void stop() {
-        try (ClusterProcesses unused = cluster;
-                HeadlessBrowser open = browser) {
+        try (HeadlessBrowser open = browser) {
             assertEquals(List.of(), open == null ? List.of() : open.consoleErrors());
+        } finally {
+            if (cluster != null) {
+                cluster.close();
+            }
         }
     }
 
