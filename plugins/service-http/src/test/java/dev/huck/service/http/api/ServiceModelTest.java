@@ -113,7 +113,7 @@ class ServiceModelTest {
     @Test
     void eventHasItsLongsAsStrings() {
         assertEquals(
-                quoted("{`item`:`\\ud83d`,`pieces`:`5`}"), shop.eventToJson(bytes("{`item`:`\\uD83D`,`pieces`:5}")));
+                quoted("{`item`:`\\uD83D`,`pieces`:`5`}"), shop.eventToJson(bytes("{`item`:`\\uD83D`,`pieces`:5}")));
         assertThrows(IllegalArgumentException.class, () -> shop.eventToJson(bytes("{`item`")));
     }
 
