@@ -1,6 +1,7 @@
 package dev.huck.example.clone;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -215,9 +216,12 @@ class KeyspaceBrowserTest {
     void viewingAKeyIsNoUseOfIt() throws IOException {
         NODE.send("config", "set", "maxmemory-policy", "allkeys-lfu").orThrow();
         try {
-            NODE.send("set", "cold", "value").orThrow();
+            NODE.send("mset", "cold", "value", "warm", "value").orThrow();
             long before = NODE.send("object", "freq", "cold").asLong();
             assertContains("value", get(DATA + item("cold"), ADMIN));
+            // Uses are recorded later, so the test waits for that of another key.
+            NODE.send("get", "warm").orThrow();
+            await().until(() -> NODE.send("object", "freq", "warm").asLong() > before);
             assertTrue(NODE.send("object", "freq", "cold").asLong() <= before);
         } finally {
             NODE.send("config", "set", "maxmemory-policy", "noeviction").orThrow();
