@@ -7,9 +7,9 @@ import org.rocksdb.BloomFilter;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
+import org.rocksdb.HyperClockCache;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
-import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBufferManager;
@@ -24,28 +24,25 @@ final class RocksSettings implements AutoCloseable {
     static final int LEVELS = 7;
 
     private final long writeBufferBytes;
-    private final LRUCache cache;
+    private final HyperClockCache cache;
     private final WriteBufferManager writeBuffers;
     private final BloomFilter filter = new BloomFilter(10);
 
     RocksSettings(long memoryBytes) {
         // The last quarter is for what RocksDB does not charge to the cache: batches, the buffers of compactions, and
-        // above all the
-        // freed memory that malloc keeps in the arenas of other threads.
+        // above all the freed memory that malloc keeps in the arenas of other threads.
         long cacheBytes = memoryBytes / 4 * 3;
         // A larger write buffer would take too long to replay after a crash.
         writeBufferBytes = Math.min(32L << 20, memoryBytes / 8);
-        // A shard must be much larger than a block with a value of some megabytes.
-        int shardBits = Math.min(6, 63 - Long.numberOfLeadingZeros(Math.max(1, cacheBytes >> 24)));
-        cache = new LRUCache(cacheBytes, shardBits, false, 0.5);
+        // This cache takes no lock for a hit. It sizes its table and its shards by itself.
+        cache = new HyperClockCache(cacheBytes, 0, -1, false);
         writeBuffers = new WriteBufferManager(
                 cacheBytes / 2, cache, false, WriteBufferManagerFlushPolicy.FLUSH_LARGEST_ACROSS_DBS);
     }
 
     /** Returns the options of one store, which the caller must close. */
     Options newOptions() {
-        // The Java API has no setter for this option. With it, recovery stops at a missing log file instead of skipping
-        // it.
+        // The Java API has no setter for this option. With it, recovery stops at a missing log file.
         Properties unlisted = new Properties();
         unlisted.setProperty("track_and_verify_wals", "true");
         try (DBOptions database = Objects.requireNonNull(DBOptions.getDBOptionsFromProps(unlisted));
@@ -61,6 +58,7 @@ final class RocksSettings implements AutoCloseable {
 
     private void limitMemory(Options options) {
         // Indexes and filters are cut into small blocks, so that they are cached and evicted like data.
+        // Those of the newest files stay, because each read needs them.
         options.setTableFormatConfig(new BlockBasedTableConfig()
                         .setBlockCache(cache)
                         .setFilterPolicy(filter)
@@ -68,6 +66,7 @@ final class RocksSettings implements AutoCloseable {
                         .setPartitionFilters(true)
                         .setCacheIndexAndFilterBlocks(true)
                         .setCacheIndexAndFilterBlocksWithHighPriority(true)
+                        .setPinL0FilterAndIndexBlocksInCache(true)
                         .setPinTopLevelIndexAndFilter(true))
                 .setWriteBufferManager(writeBuffers)
                 .setWriteBufferSize(writeBufferBytes)
@@ -97,8 +96,7 @@ final class RocksSettings implements AutoCloseable {
 
     private static void configureCompaction(Options options) {
         // All stores of the process share these threads. They keep their normal priority: RocksDB can only lower it to
-        // that of idle
-        // work, and a busy node would then stall its own writes.
+        // that of idle work, and a busy node would then stall its own writes.
         options.setMaxBackgroundJobs(
                         Math.max(2, Math.min(8, Runtime.getRuntime().availableProcessors() / 2)))
                 // With one compression for all levels, the files of a restore move down without being written again.
