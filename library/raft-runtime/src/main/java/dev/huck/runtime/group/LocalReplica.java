@@ -109,8 +109,7 @@ final class LocalReplica {
                         && homeClusterId() != opened.identity().homeClusterId();
             }
             // A directory that does not know the number yet lags, and proves nothing. But after a forced configuration
-            // of
-            // the default group, the directory may never learn the number.
+            // of the default group, the directory may never learn the number.
             if (number < current.nextId() || isFromFormerCluster) {
                 remove(isAheadOfGroup || isSuperseded(record));
             }

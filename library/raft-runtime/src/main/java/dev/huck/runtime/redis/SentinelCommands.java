@@ -86,8 +86,7 @@ public final class SentinelCommands {
                             if (command.string(1).equals(SubscriptionRegistry.SENTINEL_MASTER_NAME)) {
                                 if (!addressOnly && !topology.view().leads()) {
                                     // Poll the members for the next reply only: clients ask while looking for a new
-                                    // leader, and must
-                                    // not wait for the dead leader to time out.
+                                    // leader, and must not wait for the dead leader to time out.
                                     var unused = health.recent();
                                 }
                                 answer.accept(topology.view(health.latest()), reply);

@@ -59,8 +59,7 @@ final class RatisGroupEngine implements GroupEngine {
     @Override
     public @Nullable RunningReplica open(ReplicaSetup setup) {
         // The limit was checked on another node, which may have more memory. One more replica may run, because the
-        // limit
-        // does not count a replica that is moving away.
+        // limit does not count a replica that is moving away.
         if (home.server().replicaCount() > maxReplicasPerNode()) {
             throw new HuckException.StartFailed(
                     "ERR this node has off-heap memory for " + maxReplicasPerNode()

@@ -202,8 +202,7 @@ class MembershipChangeIT {
             NodeProcess killed = cluster.others(leader).get(0);
             NodeProcess left = cluster.others(leader).get(1);
             // The foreign cluster needs data and an operator's consent, or it would stop when members of another
-            // cluster connect
-            // to its address.
+            // cluster connect to its address.
             NodeProcess used = new NodeProcess(folder.resolve("stranger"), Ports.free(), List.of());
             try (used) {
                 used.start();

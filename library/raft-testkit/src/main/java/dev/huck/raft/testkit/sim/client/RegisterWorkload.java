@@ -170,8 +170,7 @@ public final class RegisterWorkload {
             long position = in.getLong();
             if (position < 0) {
                 // The state machine's memory was corrupted. {@code StateMachineCorruptionFault} decides which wrong
-                // results are
-                // allowed.
+                // results are allowed.
                 operation.outcome = OperationOutcome.UNKNOWN;
                 return;
             }
