@@ -37,13 +37,14 @@ final class FeedCommands {
     static void declare(CommandRegistry.Builder<BuiltInCommandHandler> table) {
         table.container("raft|feed", "Reads the events that committed writes have emitted.");
         table.add(
-                CommandSpec.of("raft|feed|read", Arity.arity(3, 7))
+                CommandSpec.of("raft|feed|read", Arity.arity(3, 9))
                         .help(
                                 "Returns the events after a position, each preceded by its own position."
-                                        + " Position 0 is before the first event.",
+                                        + " Position 0 is before the first event. MAXLEN limits the reply; a longer event is null.",
                                 "position",
                                 "[COUNT count]",
-                                "[BLOCK milliseconds]"),
+                                "[BLOCK milliseconds]",
+                                "[MAXLEN bytes]"),
                 FeedCommands::read);
         table.add(
                 CommandSpec.of("raft|feed|info", Arity.arity(2))
@@ -93,12 +94,15 @@ final class FeedCommands {
     private static void read(GroupChannel client, Command command) {
         checkAccess(client);
         long count = DEFAULT_COUNT;
+        long maxLength = Long.MAX_VALUE;
         long timeoutNanos = 0;
         for (int i = 3; i < command.count(); i += 2) {
             if (i + 1 < command.count() && command.is(i, "count")) {
                 count = command.integer(i + 1);
             } else if (i + 1 < command.count() && command.is(i, "block")) {
                 timeoutNanos = WaitCommand.timeoutNanos(command, i + 1);
+            } else if (i + 1 < command.count() && command.is(i, "maxlen") && command.integer(i + 1) >= 0) {
+                maxLength = command.integer(i + 1);
             } else {
                 throw CommandException.syntax();
             }
@@ -106,10 +110,11 @@ final class FeedCommands {
         if (count < 1) {
             throw new CommandException("ERR the count of events must be at least 1");
         }
-        read(client, command, position(command, 2), count, timeoutNanos);
+        read(client, command, position(command, 2), count, maxLength, timeoutNanos);
     }
 
-    private static void read(GroupChannel client, Command command, long after, long count, long timeoutNanos) {
+    private static void read(
+            GroupChannel client, Command command, long after, long count, long maxLength, long timeoutNanos) {
         LongSupplier clock = client.context().clock();
         client.answerWhilePermitted(
                 () -> {
@@ -119,6 +124,7 @@ final class FeedCommands {
                             .read(
                                     after,
                                     count,
+                                    maxLength,
                                     () -> WaitCommand.isExpired(client, clock.getAsLong() - since, timeoutNanos));
                 },
                 command,

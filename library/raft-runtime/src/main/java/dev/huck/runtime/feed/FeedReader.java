@@ -47,12 +47,17 @@ public final class FeedReader {
     /**
      * Replies with the events after a position.
      *
+     * @param maxLength limits the reply, which has null in place of a longer event
      * @param isExpired tells whether the client has stopped waiting for an event
      */
-    public CompletionStage<Consumer<Reply>> read(long after, long maxEvents, BooleanSupplier isExpired) {
-        Function<ReplicatedFeed, Object> query = feed -> feed.events().after(after, maxEvents, MAX_REPLY_BYTES).stream()
-                .flatMap(event -> Stream.<Object>of(Long.toString(event.position()), event.content()))
-                .toList();
+    public CompletionStage<Consumer<Reply>> read(
+            long after, long maxEvents, long maxLength, BooleanSupplier isExpired) {
+        Function<ReplicatedFeed, Object> query =
+                feed -> feed.events().after(after, maxEvents, Math.min(maxLength, MAX_REPLY_BYTES)).stream()
+                        .flatMap(event -> Stream.<@Nullable Object>of(
+                                Long.toString(event.position()),
+                                event.content().length > maxLength ? null : event.content()))
+                        .toList();
         // The consumer may have got its position from a replica that is ahead of this one.
         CompletionStage<Void> caughtUp = after > latest() ? passBarrier() : CompletableFuture.completedFuture(null);
         return caughtUp.thenCompose(passed -> awaitEvent(after, isExpired))

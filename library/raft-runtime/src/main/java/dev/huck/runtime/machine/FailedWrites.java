@@ -2,6 +2,8 @@ package dev.huck.runtime.machine;
 
 import dev.huck.common.ReplicaRecords.Failure;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.SchemaAware;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.internal.ReservedErrors;
@@ -26,6 +28,7 @@ public final class FailedWrites {
     private static final int MAX_COMMAND_BYTES = 8 << 10;
     private static final int MAX_ERROR_LENGTH = 2_000;
     private static final int MAX_FRAMES = 5;
+    private static final int MAX_CARRIERS = 2;
 
     /** A longer command keeps this many arguments of this length, which may name the call that it carries. */
     private static final int MAX_LEADING_ARGUMENTS = 6;
@@ -51,16 +54,28 @@ public final class FailedWrites {
         inEntry = 0;
     }
 
-    void add(Command command, RuntimeException thrown, WriteContext context) {
-        if (record("'" + command.name() + "'", context)) {
+    void add(Command command, CommandTable table, RuntimeException thrown, WriteContext context) {
+        if (record(nameOf(command, table), context)) {
             keep(command, false, describe(thrown), context);
         }
     }
 
-    void addDropped(Command command, WriteContext context) {
-        if (record("'" + command.name() + "'", context)) {
+    void addDropped(Command command, CommandTable table, WriteContext context) {
+        if (record(nameOf(command, table), context)) {
             keep(command, false, "It has thrown an Error, and was dropped. The node's log has the details.", context);
         }
+    }
+
+    /** Names the command that the client meant, which others may carry together with its user or its key. */
+    private static String nameOf(Command command, CommandTable table) {
+        Command inner = command;
+        for (int depth = 0; depth < MAX_CARRIERS && inner.count() > 1; depth++) {
+            CommandSpec spec = table.spec(inner);
+            if (spec != null && spec.flags().contains("carries_command")) {
+                inner = inner.carried(1);
+            }
+        }
+        return "'" + inner.name() + "'";
     }
 
     /** The methods of a program's own exception may throw too, which must not change how the write ends. */

@@ -3,6 +3,7 @@ package dev.huck.runtime.machine;
 import dev.huck.common.RewordedException;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.DroppedTickHandler;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Responder;
@@ -118,7 +119,7 @@ public final class WriteExecutor {
                 runWrite(machine, command, context, routed, reply);
             } else if (policy == Policy.DROP) {
                 outcomes.dropped(policies.currentNumber());
-                failures.addDropped(command, context);
+                failures.addDropped(command, machine.commands(), context);
                 context.failed();
                 reply.replace(ApplicationErrors.dropped(context.index()));
             } else {
@@ -176,7 +177,7 @@ public final class WriteExecutor {
             }
             context.failed();
             if (!isRefusal(e)) {
-                failures.add(command, e, context);
+                failures.add(command, machine.commands(), e, context);
             }
             replyWithError(command, context.index(), e, reply);
             reportOutcome(command, context, reply.lastError(), reply.resultHash());
@@ -287,7 +288,7 @@ public final class WriteExecutor {
                 lastDroppedTickIndex = context.index();
                 consecutiveDroppedTicks++;
             }
-            failures.addDropped(FailedWrites.TICK, context);
+            failures.addDropped(FailedWrites.TICK, CommandTable.EMPTY, context);
             reportDroppedTick(machine, context);
             return false;
         }
@@ -370,7 +371,7 @@ public final class WriteExecutor {
         } catch (UncheckedIOException | IncompatibleProgramException e) {
             throw new StateMachineFault(e);
         } catch (RuntimeException e) {
-            failures.add(FailedWrites.TICK, e, context);
+            failures.add(FailedWrites.TICK, CommandTable.EMPTY, e, context);
             LOG.error("the machine's tick failed at index {}, on every node", context.index(), e);
             return false;
         } catch (Throwable e) {

@@ -2,13 +2,19 @@ package dev.huck.runtime.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.WriteContext;
 import java.lang.reflect.Proxy;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 class FailedWritesTest {
+    private static final CommandTable CARRIER = CommandTable.builder()
+            .write("as", Arity.atLeast(2), (context, command, reply) -> {}, spec -> spec.flags("carries_command"))
+            .build();
+
     private final FailedWrites failures = new FailedWrites();
 
     private void applyEntry(long index, int failingWrites) {
@@ -18,7 +24,8 @@ class FailedWritesTest {
                 (proxy, method, arguments) -> method.getName().equals("wallTime") ? Instant.EPOCH : index);
         failures.beginEntry();
         for (int i = 0; i < failingWrites; i++) {
-            failures.add(Command.of("pay", i), new IllegalStateException(), context);
+            Command call = Command.of("as", "anna", "as", "ben", "pay", i);
+            failures.add(call, CARRIER, new IllegalStateException(), context);
         }
     }
 

@@ -3,13 +3,10 @@ package dev.huck.service.http;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes server-sent events in the format that a browser's {@code EventSource} reads. */
 public final class ServerSentEvent {
-    private static final Pattern LINE_BREAK = Pattern.compile("\r\n|[\r\n]");
-
     private ServerSentEvent() {}
 
     /**
@@ -43,10 +40,8 @@ public final class ServerSentEvent {
         if (name != null) {
             text.append("event: ").append(name).append('\n');
         }
-        for (String line : LINE_BREAK.split(data, -1)) {
-            text.append("data: ").append(line).append('\n');
-        }
-        return encoded(text.append('\n').toString());
+        String lines = data.replace("\r\n", "\n").replace('\r', '\n').replace("\n", "\ndata: ");
+        return encoded(text.append("data: ").append(lines).append("\n\n").toString());
     }
 
     /**
@@ -80,6 +75,6 @@ public final class ServerSentEvent {
     }
 
     private static ByteBuffer encoded(String text) {
-        return StandardCharsets.UTF_8.encode(text).asReadOnlyBuffer();
+        return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)).asReadOnlyBuffer();
     }
 }

@@ -15,6 +15,15 @@ public interface Stream {
     void write(ByteBuffer bytes);
 
     /**
+     * Returns the most that one {@link #write} may have. A longer one closes the connection.
+     *
+     * @return the size in bytes
+     */
+    default long maxWriteBytes() {
+        return Long.MAX_VALUE;
+    }
+
+    /**
      * Whether the client reads fast enough. Stop writing while this is false, and resume in
      * {@link StreamSource#writable}: a client that leaves too much data unread is disconnected.
      *

@@ -90,6 +90,15 @@ public interface ByteConnection {
     void write(ByteBuffer bytes);
 
     /**
+     * Returns the most that one {@link #write} may have. A longer one closes the connection.
+     *
+     * @return the size in bytes
+     */
+    default long maxWriteBytes() {
+        return Long.MAX_VALUE;
+    }
+
+    /**
      * Whether the client reads fast enough. While it does not, write at most one more reply: the connection is closed
      * when too many bytes are waiting for the client.
      *

@@ -234,6 +234,11 @@ public final class ClientOutputBuffer {
         return dropped.get();
     }
 
+    /** The most bytes that can wait to be sent, if none wait for other clients. May be called from any thread. */
+    public long maxBytes() {
+        return budget.limit();
+    }
+
     /** The number of bytes that wait to be sent. May be called from any thread. */
     public long unsent() {
         return unsent.get();

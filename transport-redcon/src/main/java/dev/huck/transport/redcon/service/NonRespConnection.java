@@ -94,6 +94,11 @@ final class NonRespConnection implements ByteConnection {
         }
     }
 
+    @Override
+    public long maxWriteBytes() {
+        return socket.outbox().maxBytes();
+    }
+
     /**
      * Also returns false once the connection has ended, so that a service that writes in a loop while this is true
      * stops.

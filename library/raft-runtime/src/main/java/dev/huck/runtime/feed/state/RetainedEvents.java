@@ -48,7 +48,7 @@ public final class RetainedEvents {
     private Event last = lastDeleted;
 
     /** Collects the deleted events up to the position {@link #savedUpTo}, which the latest savepoint puts back. */
-    private List<Event> saved = new ArrayList<>();
+    private List<ReadableTree.Entry> saved = new ArrayList<>();
 
     private long savedUpTo;
     private long lastTerm;
@@ -84,15 +84,11 @@ public final class RetainedEvents {
 
     private void add(long position, byte[] content) {
         last = new Event(position, NO_CONTENT, last.offset + content.length + EVENT_OVERHEAD_BYTES);
-        store(new Event(position, content, last.offset));
-    }
-
-    private void store(Event event) {
         events.add(
-                key(event.position),
-                ByteBuffer.allocate(Long.BYTES + event.content.length)
-                        .putLong(event.offset)
-                        .put(event.content)
+                key(position),
+                ByteBuffer.allocate(Long.BYTES + content.length)
+                        .putLong(last.offset)
+                        .put(content)
                         .array());
     }
 
@@ -108,9 +104,16 @@ public final class RetainedEvents {
                 ByteBuffer.wrap(value).getLong());
     }
 
+    private static Event withoutContent(ReadableTree.Entry entry) {
+        return new Event(
+                ByteBuffer.wrap(entry.key()).getLong(),
+                NO_CONTENT,
+                ByteBuffer.wrap(entry.value()).getLong());
+    }
+
     /** Returns the task that undoes the following appends. It can be run until the next savepoint, or {@link #dropSavepoint}. */
     public Runnable savepoint() {
-        List<Event> deleted = new ArrayList<>();
+        List<ReadableTree.Entry> deleted = new ArrayList<>();
         saved = deleted;
         savedUpTo = last.position;
         Event lastBefore = last;
@@ -119,7 +122,7 @@ public final class RetainedEvents {
         return () -> {
             events.iterator(key(lastBefore.position + 1), null, false)
                     .forEachRemaining(entry -> events.remove(entry.key()));
-            deleted.forEach(this::store);
+            deleted.forEach(entry -> events.add(entry.key(), entry.value()));
             last = lastBefore;
             lastDeleted = deletedBefore;
             lastTerm = termBefore;
@@ -135,11 +138,11 @@ public final class RetainedEvents {
     /** The newest event stays whatever its size, so that a consumer which is up to date can read it. */
     private void trim() {
         while (bytes() > retentionBytes && count() > 1 && (heldAfter == null || earliest() < heldAfter.position)) {
-            Event deleted =
-                    event(events.iterator(key(earliest() + 1), null, false).next());
-            events.remove(key(deleted.position));
-            lastDeleted = new Event(deleted.position, NO_CONTENT, deleted.offset);
-            if (deleted.position <= savedUpTo) {
+            ReadableTree.Entry deleted =
+                    events.iterator(key(earliest() + 1), null, false).next();
+            events.remove(deleted.key());
+            lastDeleted = withoutContent(deleted);
+            if (lastDeleted.position <= savedUpTo) {
                 saved.add(deleted);
             }
         }
@@ -245,7 +248,7 @@ public final class RetainedEvents {
         }
     }
 
-    /** Returns the last event at or before a position; the last deleted event if there is none. */
+    /** Returns the last event at or before a position, without its content; the last deleted event if there is none. */
     private Event floor(long position) {
         if (position >= last.position) {
             return last;
@@ -253,7 +256,7 @@ public final class RetainedEvents {
             return lastDeleted;
         }
         Iterator<ReadableTree.Entry> earlier = events.iterator(key(earliest() + 1), key(position + 1), true);
-        return earlier.hasNext() ? event(earlier.next()) : lastDeleted;
+        return earlier.hasNext() ? withoutContent(earlier.next()) : lastDeleted;
     }
 
     /**

@@ -22,6 +22,9 @@ sealed interface CallRequest {
     String KEY_HEADER = "Idempotency-Key";
     String CONSISTENCY_HEADER = "Huck-Consistency";
 
+    /** Some editors begin a file with this character. */
+    String BYTE_ORDER_MARK = "\uFEFF";
+
     /** A waiting call with a key needs a limit. It is so high that the method's own timeout decides, as it does without a key. */
     long MAX_WAIT_MILLIS = TimeUnit.DAYS.toMillis(365);
 
@@ -126,7 +129,8 @@ sealed interface CallRequest {
                 throw new InvalidArgumentException("is not UTF-8");
             }
         }
-        return ArgumentConverter.asObject(JsonTree.read(text, 1));
+        return ArgumentConverter.asObject(
+                JsonTree.read(text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text, 1));
     }
 
     private static Command command(MethodModel method, List<Object> arguments, @Nullable String key) {

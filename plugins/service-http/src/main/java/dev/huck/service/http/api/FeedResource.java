@@ -24,6 +24,8 @@ final class FeedResource extends ServiceResource {
     private static final Pattern POSITION_ERROR = Pattern.compile("(TRIMMED|UNDONE) (\\d+) .*");
     private static final int GONE = 410;
 
+    private final SerialExecutor longEvents = new SerialExecutor();
+
     FeedResource(ServiceModels models) {
         super(models);
     }
@@ -43,7 +45,7 @@ final class FeedResource extends ServiceResource {
         return request.header(LAST_EVENT_ID).filter(id -> !id.isEmpty());
     }
 
-    private static CompletionStage<Response> open(Request request, ServiceModel model) {
+    private CompletionStage<Response> open(Request request, ServiceModel model) {
         if (!model.hasEvents()) {
             return completed(Problem.of(404, "this service has no feed, because its interface lacks @Emits"));
         }
@@ -83,12 +85,12 @@ final class FeedResource extends ServiceResource {
     }
 
     /** Tries a read first, so that a missing right or a lost position gets its own status. */
-    private static CompletionStage<Response> openAfter(Request request, ServiceModel model, long position) {
+    private CompletionStage<Response> openAfter(Request request, ServiceModel model, long position) {
         return request.client()
-                .ask(Command.of("raft", "feed", "read", position, "count", 1))
+                .ask(Command.of("raft", "feed", "read", position, "count", 1, "maxlen", 0))
                 .thenApply(answer -> answer.result().isError()
                         ? refusalOf(answer)
-                        : Response.events(new FeedStream(request, model::eventToJson, position)));
+                        : Response.events(new FeedStream(request, model::eventToJson, position, longEvents)));
     }
 
     /** Returns the problem for an error reply of {@code RAFT FEED}. */

@@ -9,10 +9,16 @@ import dev.huck.service.http.Response;
 import dev.huck.service.http.ServerSentEvent;
 import dev.huck.service.http.Stream;
 import dev.huck.service.http.StreamSource;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +28,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends the events of a feed to one HTTP client. It repeats {@code RAFT FEED READ} as the client's user, so each batch is checked
  * against that user's present rights. It keeps no events, and does not read while the client is behind.
+ *
+ * <p>Each stream makes its own copies of an event. So the streams of a node take turns with long events, which would otherwise fill
+ * the heap, and keep the transport's threads from Raft's messages.
  */
 final class FeedStream implements StreamSource {
     private static final Logger log = LoggerFactory.getLogger(FeedStream.class);
@@ -30,12 +39,21 @@ final class FeedStream implements StreamSource {
     private static final long BLOCK_MILLIS = 2_000;
 
     private static final int MAX_BATCH = 1_000;
+    private static final int MAX_BATCH_BYTES = 64 << 10;
+
+    /** The next stream waits at most this long for a client to take a long event, so that fast clients stay within the output budget. */
+    private static final long MAX_TURN_MILLIS = 100;
+
     private static final Duration RETRY_AFTER_OUTAGE = Duration.ofSeconds(1);
     private static final Duration RETRY_AFTER_FAILURE = Duration.ofSeconds(10);
 
     private final Client client;
     private final Executor executor;
     private final Function<byte[], String> toJson;
+    private final SerialExecutor longEvents;
+
+    /** Completed when the client has taken the last long event. */
+    private volatile CompletableFuture<Boolean> taken = CompletableFuture.completedFuture(true);
 
     /** Set while a read is pending, and after the stream has failed. Whoever sets it owns the position and the batch size. */
     private final AtomicBoolean isReading = new AtomicBoolean();
@@ -46,7 +64,8 @@ final class FeedStream implements StreamSource {
     /** Null before the stream is opened, and after it is closed. */
     private volatile @Nullable Stream stream;
 
-    FeedStream(Request request, Function<byte[], String> toJson, long position) {
+    FeedStream(Request request, Function<byte[], String> toJson, long position, SerialExecutor longEvents) {
+        this.longEvents = longEvents;
         this.client = request.client();
         this.executor = request.executor();
         this.toJson = toJson;
@@ -66,20 +85,32 @@ final class FeedStream implements StreamSource {
     public void writable() {
         Stream open = stream;
         if (open != null && open.isWritable() && isReading.compareAndSet(false, true)) {
-            client.ask(Command.of("raft", "feed", "read", position, "count", batchSize, "block", BLOCK_MILLIS))
-                    .thenAcceptAsync(answer -> send(answer, open), executor)
-                    .exceptionally(failure -> {
-                        log.error("a stream of the feed has failed after position {}", position, failure);
-                        fail(
-                                open,
-                                Problem.of(
-                                                500,
-                                                "this node can't send the event after position " + position
-                                                        + "; its log says why")
-                                        .toResponse());
-                        return null;
-                    });
+            taken.complete(true);
+            var unused = read(open, executor, "count", batchSize, "block", BLOCK_MILLIS, "maxlen", MAX_BATCH_BYTES);
         }
+    }
+
+    private CompletionStage<?> readLongEvent() {
+        CompletableFuture<Boolean> turn = new CompletableFuture<>();
+        taken = turn;
+        Stream open = stream;
+        return open == null
+                ? CompletableFuture.completedFuture(false)
+                : read(open, turn.defaultExecutor(), "count", 1)
+                        .thenCompose(sent -> turn.completeOnTimeout(false, MAX_TURN_MILLIS, TimeUnit.MILLISECONDS));
+    }
+
+    private CompletionStage<?> read(Stream open, Executor sender, Object... options) {
+        List<Object> arguments = new ArrayList<>(List.of("feed", "read", position));
+        Collections.addAll(arguments, options);
+        return client.ask(Command.of("raft", arguments.toArray()))
+                .thenAcceptAsync(answer -> send(answer, open), sender)
+                .exceptionally(failure -> {
+                    log.error("a stream of the feed has failed after position {}", position, failure);
+                    String detail = "this node can't send the event after position " + position + "; its log says why";
+                    fail(open, Problem.of(500, detail).toResponse());
+                    return null;
+                });
     }
 
     private void send(Answer answer, Stream open) {
@@ -91,12 +122,21 @@ final class FeedStream implements StreamSource {
         int count = fields.size() / 2;
         if (count == 0) {
             open.write(ServerSentEvent.heartbeat());
+        } else if (!(fields.get(1) instanceof Result.Bulk)) {
+            longEvents.execute(this::readLongEvent);
+            return;
         }
         int sent = 0;
         for (; sent < count && (sent == 0 || open.isWritable()); sent++) {
             String id = fields.get(2 * sent).asString();
             String json = toJson.apply(((Result.Bulk) fields.get(2 * sent + 1)).bytes());
-            open.write(ServerSentEvent.of(id, json));
+            ByteBuffer event = ServerSentEvent.of(id, json);
+            if (event.remaining() > open.maxWriteBytes() - MAX_BATCH_BYTES) {
+                String detail = "the event at position " + id + " is too long for this node: raise --memory-budget";
+                fail(open, Problem.of(500, detail).with("code", "NOREPLY").toResponse());
+                return;
+            }
+            open.write(event);
             position = Long.parseLong(id);
         }
         // The rest of the batch is read again later, so the size follows what the client's connection takes at once.
@@ -126,5 +166,6 @@ final class FeedStream implements StreamSource {
     @Override
     public void closed() {
         stream = null;
+        taken.complete(false);
     }
 }

@@ -3,10 +3,15 @@ package dev.huck.service.http.api;
 import dev.huck.raft.api.Groups;
 import dev.huck.raft.api.Node;
 import dev.huck.service.http.Resource;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The resources of a node's typed services, in all its groups. */
 public final class ServiceApi {
+    /** The paths of the default group, as a hint for a client that has taken a wrong one. */
+    public static final List<String> PATHS =
+            List.of(CallResource.PATH + "METHOD", OpenApiResource.PATH, FeedResource.PATH);
+
     private final ServiceModels models = new ServiceModels();
     private final Resource calls = new CallResource(models);
     private final Resource document = new OpenApiResource(models);

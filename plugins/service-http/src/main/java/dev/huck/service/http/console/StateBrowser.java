@@ -6,7 +6,6 @@ import dev.huck.raft.api.Result;
 import dev.huck.service.http.DataBrowser;
 import dev.huck.service.http.DataTable;
 import dev.huck.service.http.Request;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -118,14 +117,13 @@ final class StateBrowser implements DataBrowser {
         List<String> columns = Fields.texts(reply.get("columns"));
         DataTable table = new DataTable(columns.stream().map(part::heading).toArray(String[]::new));
         List<Result> rows = Fields.elements(reply.get("rows"));
-        Instant now = Instant.now();
         boolean isCut = false;
         for (Result row : rows) {
             List<String> texts = Fields.texts(row);
             isCut |= texts.stream().anyMatch(text -> text.endsWith("…"));
             String[] cells = new String[columns.size()];
             for (int i = 0; i < cells.length; i++) {
-                cells[i] = part.cell(columns.get(i), JsonText.toCell(texts.get(i + 1)), now);
+                cells[i] = part.cell(columns.get(i), JsonText.toCell(texts.get(i + 1)));
             }
             table.row(texts.get(0), cells);
         }

@@ -79,12 +79,13 @@ record StatePart(Fields summary) {
                 };
     }
 
-    String cell(String column, String text, Instant now) {
+    String cell(String column, String text) {
         if (hasKeys() || text.isEmpty()) {
             return text;
         }
         return switch (column) {
-            case "due", "time" -> time(Instant.parse(text), now);
+            // A distance from now would depend on this node's clock, which may be wrong.
+            case "due", "time" -> TIME.format(Instant.parse(text));
             case "every" -> period(Duration.parse(text));
             case "lag-bytes" ->
                 text.equals("0") ? "nothing" : String.format(Locale.ROOT, "%,d bytes", Long.parseLong(text));
@@ -97,10 +98,5 @@ record StatePart(Fields summary) {
         return period.toSeconds() < 10 && period.toMillisPart() != 0
                 ? period.toMillis() + " ms"
                 : DataTable.duration(period.toMillis());
-    }
-
-    private static String time(Instant time, Instant now) {
-        String distance = DataTable.duration(Duration.between(now, time).abs().toMillis());
-        return TIME.format(time) + (time.isAfter(now) ? " (in " + distance + ")" : " (" + distance + " ago)");
     }
 }

@@ -42,6 +42,10 @@ final class HttpConnection implements ByteHandler {
                     503, "BUSY the long bodies of other requests have used up this node's memory; nothing was done")
             .with("retry-after", "1");
 
+    private static final int ROOM_FOR_HEADERS = 8 << 10;
+    private static final Response TOO_LONG_RESPONSE = Response.text(
+            500, "NOREPLY the request was executed, but its response is too long for this node: raise --memory-budget");
+
     private final ByteConnection connection;
     private final HttpRouter resources;
     private final HttpAuthenticator authenticator;
@@ -322,7 +326,11 @@ final class HttpConnection implements ByteHandler {
         try {
             Response answer = result.join();
             streamSource = answer.source();
-            write(current.head(), answer, HttpUtil.isKeepAlive(current.head()));
+            boolean fits = answer.body().length <= connection.maxWriteBytes() - ROOM_FOR_HEADERS;
+            write(
+                    current.head(),
+                    fits ? answer : current.resource().refusal(TOO_LONG_RESPONSE),
+                    HttpUtil.isKeepAlive(current.head()));
         } catch (RuntimeException e) {
             log.error("{} {} failed", current.method(), current.path(), e);
             refuse(current, Response.text(500, "the request failed; the node's log says why"));
@@ -376,6 +384,11 @@ final class HttpConnection implements ByteHandler {
         @Override
         public void write(ByteBuffer bytes) {
             connection.write(bytes);
+        }
+
+        @Override
+        public long maxWriteBytes() {
+            return connection.maxWriteBytes();
         }
 
         @Override

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +30,7 @@ final class HttpRouter {
     private final List<Mapping> mappings;
 
     private final Function<String, @Nullable Resource> fallback;
-    private final Route notFound;
+    private final Set<String> paths;
 
     /**
      * Creates the routing table.
@@ -45,9 +46,7 @@ final class HttpRouter {
                         .thenComparing(Map.Entry::getKey))
                 .map(each -> Mapping.of(each.getKey(), each.getValue()))
                 .toList();
-        Response nothing =
-                Response.text(404, "there is nothing here; try " + String.join(", ", new TreeSet<>(byPath.keySet())));
-        notFound = new Route(fixedResponse(nothing), "");
+        paths = Set.copyOf(byPath.keySet());
     }
 
     /**
@@ -94,7 +93,14 @@ final class HttpRouter {
         }
         // A program's own resources come first, even one with a wildcard.
         Resource ofService = fallback.apply(path);
-        return ofService == null ? notFound : new Route(forMethod(ofService, method), "");
+        return ofService == null ? notFound() : new Route(forMethod(ofService, method), "");
+    }
+
+    private Route notFound() {
+        Set<String> served = new TreeSet<>(paths);
+        ServiceApi.PATHS.stream().filter(each -> fallback.apply(each) != null).forEach(served::add);
+        return new Route(
+                fixedResponse(Response.text(404, "there is nothing here; try " + String.join(", ", served))), "");
     }
 
     /**

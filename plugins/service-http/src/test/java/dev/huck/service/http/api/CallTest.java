@@ -69,6 +69,28 @@ class CallTest {
     }
 
     @Test
+    void bodyMayBeginWithAByteOrderMark() {
+        api.call("add", "\uFEFF{`item`:`marked`,`pieces`:1}\r\n").is("`1`");
+    }
+
+    @Test
+    void responseBeyondTheBudgetIsAnError() {
+        try (TestCluster small = TestCluster.of(1, Shop::machine)
+                .options(options -> options.memoryBudgetBytes(4 << 20))
+                .start()) {
+            // These are three and a half million bytes.
+            String body = "{`bytes`:`" + "A".repeat(4_666_668) + "`}";
+            assertEquals(
+                    "NOREPLY",
+                    ApiClient.of(small.node(0))
+                            .call("bytes", body)
+                            .problem(500)
+                            .get("code")
+                            .asText());
+        }
+    }
+
+    @Test
     void longKeepsAllItsDigits() {
         api.call("add", "{`item`:`long`,`pieces`:9007199254740993}").is("`9007199254740993`");
         api.call("add", "{`item`:`long`,`pieces`:`9007199254740994`}").is("`18014398509481987`");

@@ -3,11 +3,13 @@ package dev.huck.service.http.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.raft.api.Result;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import dev.huck.service.http.HttpTestNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,6 +64,29 @@ class FeedResourceTest {
             assertEquals(start, all.lastId());
             assertEquals(all.next(), reconnected.next());
         }
+    }
+
+    @Test
+    void longEventsArriveInOrderUnlessTheyExceedTheBudget() throws Exception {
+        cluster.options(options -> options.memoryBudgetBytes(4 << 20)).start();
+        String text = "x".repeat(200_000);
+        try (EventStreamClient first = open(0, "/feed?after=0");
+                EventStreamClient second = open(0, "/feed?after=0")) {
+            emit(text, 2);
+            emit("short", 1);
+            for (EventStreamClient reader : List.of(first, second)) {
+                assertEquals(note(1, text), reader.next());
+                assertEquals(note(2, text), reader.next());
+                assertEquals(note(3, "short"), reader.next());
+            }
+            // JSON needs six bytes for this character.
+            emit("\0".repeat(800_000), 1);
+            assertContains(first.next(), "error {", "\"status\":500", "NOREPLY");
+        }
+        Result limited = cluster.send("raft", "feed", "read", 0, "maxlen", 100_000);
+        assertEquals(
+                List.of(new Result.Nil()),
+                ((Result.Array) limited).elements().stream().skip(1).toList());
     }
 
     @Test
