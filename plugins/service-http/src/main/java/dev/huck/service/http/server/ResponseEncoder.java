@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Encodes responses. Most are encoded on the state machine's thread, where Netty's encoder would delay other clients. */
+/** Encodes responses. Netty's encoder and its header objects would take two fifths of the HTTP time of a short read. */
 final class ResponseEncoder {
     /** A longer body is not copied behind its headers. */
     private static final int MAX_JOINED_BODY_BYTES = 4 << 10;
