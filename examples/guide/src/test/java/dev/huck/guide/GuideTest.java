@@ -40,6 +40,7 @@ class GuideTest {
                 "examples/guide/src",
                 "examples/kvdb/src",
                 "examples/ledger/src",
+                "plugins/service-http/src/test/java",
                 "testing/module-test/src/main",
                 "testing/client-matrix/src/test/java")) {
             try (Stream<Path> files = Files.walk(PROJECT.resolve(folder))) {
