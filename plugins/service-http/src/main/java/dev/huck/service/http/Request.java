@@ -106,8 +106,8 @@ public interface Request {
     }
 
     /**
-     * Closes the {@link #client}, which ends a command that waits, as soon as the HTTP client closes its side of the connection. Call it
-     * in {@link Resource#answer} for a long poll. Otherwise the request is answered first.
+     * Cancels a blocked command when the HTTP client disconnects, by closing the {@link #client}. Call this method in
+     * {@link Resource#answer} for a long poll. Without this call, the command runs until it has an answer.
      */
     default void cancelOnDisconnect() {}
 

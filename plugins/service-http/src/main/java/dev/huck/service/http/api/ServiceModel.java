@@ -73,7 +73,7 @@ final class ServiceModel {
         try {
             return ResultConverter.toJson(events, event);
         } catch (IOException e) {
-            throw new IllegalArgumentException("this is no event of " + name, e);
+            throw new IllegalArgumentException("the event does not match the event type of " + name, e);
         }
     }
 

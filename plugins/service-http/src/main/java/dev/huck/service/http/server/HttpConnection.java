@@ -68,7 +68,7 @@ final class HttpConnection implements ByteHandler {
     /** Cancels the next timeout check, which would keep a closed connection in the heap. */
     private Runnable cancelTimeout = () -> {};
 
-    /** How many more bytes of later requests are read during a long poll, in order to notice a disconnect behind them. */
+    /** The bytes that may still be read during a long poll. A disconnect is noticed only while the connection is being read. */
     private int readAheadBytes;
 
     private boolean isBusy;
