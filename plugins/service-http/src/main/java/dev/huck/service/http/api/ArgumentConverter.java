@@ -28,7 +28,7 @@ final class ArgumentConverter {
     static Object convert(ValueType type, Object value) throws InvalidArgumentException {
         if (type instanceof OrNull nullable) {
             return value == Null.INSTANCE ? value : convert(nullable.content(), value);
-        } else if (type instanceof Scalar scalar) {
+        } else if (type instanceof ScalarType scalar) {
             return convertScalar(scalar, value);
         } else if (type instanceof ListOf list) {
             return convertList(list, value);
@@ -49,29 +49,30 @@ final class ArgumentConverter {
             return fromQuery(nullable.content(), text);
         } else if (!isPlainInQuery(type)) {
             return JsonTree.read(text, 0);
-        } else if (!(type instanceof Scalar scalar) || scalar.parse(text) == null) {
+        } else if (!(type instanceof ScalarType scalar) || scalar.parse(text) == null) {
             return text;
         } else {
             return switch (scalar.json) {
                 case BOOLEAN -> Boolean.valueOf(text);
                 case INTEGER -> new Numeral(text);
-                case NUMBER -> Scalar.isNotFinite(text) ? text : new Numeral(text);
+                case NUMBER -> ScalarType.isNotFinite(text) ? text : new Numeral(text);
                 case EXACT_NUMBER, STRING -> text;
             };
         }
     }
 
     static boolean isPlainInQuery(ValueType type) {
-        return type instanceof Scalar || (type instanceof Declared declared && declared.kind() == Declared.Kind.ENUM);
+        return type instanceof ScalarType
+                || (type instanceof Declared declared && declared.kind() == Declared.Kind.ENUM);
     }
 
-    private static Object convertScalar(Scalar type, Object value) throws InvalidArgumentException {
+    private static Object convertScalar(ScalarType type, Object value) throws InvalidArgumentException {
         String string = value instanceof String given ? given : null;
         String number = value instanceof Numeral given ? given.text() : null;
         String text = switch (type.json) {
             case BOOLEAN -> value instanceof Boolean ? value.toString() : null;
             case INTEGER -> number;
-            case NUMBER -> string != null && Scalar.isNotFinite(string) ? string : number;
+            case NUMBER -> string != null && ScalarType.isNotFinite(string) ? string : number;
             case EXACT_NUMBER -> string != null ? string : number;
             case STRING -> string;
         };
@@ -121,7 +122,7 @@ final class ArgumentConverter {
             String name = entry.getKey();
             try {
                 requireWholeCharacters(name);
-                if (type.key() != Scalar.STRING && !keys.add(key(type.key(), name))) {
+                if (type.key() != ScalarType.STRING && !keys.add(key(type.key(), name))) {
                     throw new InvalidArgumentException("is another spelling of an earlier key");
                 }
                 converted.put(name, convert(type.value(), entry.getValue()));
@@ -134,7 +135,7 @@ final class ArgumentConverter {
 
     /** Returns a text that is the same for all spellings of a key. Texts with equal hash codes do not slow a set down. */
     private static String key(ValueType type, String name) throws InvalidArgumentException {
-        if (type instanceof Scalar scalar) {
+        if (type instanceof ScalarType scalar) {
             Object key = scalar.parse(name);
             if (key == null) {
                 throw new InvalidArgumentException("has a key that must be " + scalar.expected);

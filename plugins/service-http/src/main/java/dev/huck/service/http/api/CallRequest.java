@@ -42,7 +42,7 @@ sealed interface CallRequest {
         }
         boolean isGet = request.method().equals("GET");
         if (isGet && method.isWrite()) {
-            return new Invalid(Problem.of(405, method.name() + " is a write, so it needs POST")
+            return new Invalid(ProblemDetails.of(405, method.name() + " is a write, so it needs POST")
                     .toResponse()
                     .with("allow", "POST, OPTIONS"));
         } else if (isGet ? request.body().length > 0 : !request.query().isEmpty()) {
@@ -67,7 +67,7 @@ sealed interface CallRequest {
     }
 
     private static Invalid invalid(int status, String detail) {
-        return new Invalid(Problem.of(status, detail).toResponse());
+        return new Invalid(ProblemDetails.of(status, detail).toResponse());
     }
 
     private static boolean isJson(String contentType) {

@@ -39,15 +39,15 @@ final class CallResponses {
                     : Response.of(200, ServiceResource.JSON, method.resultToJson(answer.result()) + "\n");
         } catch (IOException e) {
             log.error("the reply of {} does not fit the method's description", method.name(), e);
-            return Problem.of(500, method.name() + " was executed, but this node can't read its reply")
+            return ProblemDetails.of(500, method.name() + " was executed, but this node can't read its reply")
                     .with("code", "NOREPLY")
                     .toResponse();
         }
     }
 
-    private static Problem problem(MethodModel method, Answer answer, String error) throws IOException {
+    private static ProblemDetails problem(MethodModel method, Answer answer, String error) throws IOException {
         if (answer.outcome() != Answer.Outcome.ANSWERED || error.equals(ReservedErrors.MIGRATING)) {
-            return Problem.of(answer);
+            return ProblemDetails.of(answer);
         }
         Declared declared = method.exceptions().get(ReservedErrors.code(error));
         if (declared != null) {
@@ -69,11 +69,11 @@ final class CallResponses {
                 }
             }
         }
-        return Problem.of(answer);
+        return ProblemDetails.of(answer);
     }
 
     /** Takes apart a reply such as {@code OVERDRAWN {"missing":5} anna has only 25}, which may lack the fields or the message. */
-    private static Problem exception(String name, @Nullable Declared type, String error) throws IOException {
+    private static ProblemDetails exception(String name, @Nullable Declared type, String error) throws IOException {
         String code = ReservedErrors.code(error);
         String rest = error.substring(code.length());
         String fields = "{}";
@@ -82,7 +82,7 @@ final class CallResponses {
             fields = converted.json();
             rest = rest.substring(converted.end());
         }
-        return Problem.of(EXCEPTION_STATUS, rest.isEmpty() ? "" : rest.substring(1))
+        return ProblemDetails.of(EXCEPTION_STATUS, rest.isEmpty() ? "" : rest.substring(1))
                 .with("code", code)
                 .with("exception", name)
                 .with("fields", new JsonTree.Raw(fields));

@@ -95,7 +95,7 @@ final class DescriptionParser {
     }
 
     private ValueType type(String key) {
-        Scalar scalar = Scalar.ofClass(key);
+        ScalarType scalar = ScalarType.ofClass(key);
         if (scalar != null) {
             return scalar;
         }
@@ -124,7 +124,7 @@ final class DescriptionParser {
         Part members = details.get("members").get(key.contains("<") ? key.substring(0, key.indexOf('<')) : key);
         for (Part part : schema.get("types").get(key).get("parts").list()) {
             Part member = members.at(type.members().size());
-            ValueType content = kind == Declared.Kind.ENUM ? Scalar.STRING : type(part.text("type"));
+            ValueType content = kind == Declared.Kind.ENUM ? ScalarType.STRING : type(part.text("type"));
             type.add(
                     part.text("name"),
                     member.text("javaName"),

@@ -47,7 +47,7 @@ final class FeedResource extends ServiceResource {
 
     private CompletionStage<Response> open(Request request, ServiceModel model) {
         if (!model.hasEvents()) {
-            return completed(Problem.of(404, "this service has no feed, because its interface lacks @Emits"));
+            return completed(ProblemDetails.of(404, "this service has no feed, because its interface lacks @Emits"));
         }
         for (var parameter : request.query().entrySet()) {
             if (!parameter.getKey().equals(AFTER) || parameter.getValue().size() > 1) {
@@ -73,7 +73,7 @@ final class FeedResource extends ServiceResource {
     }
 
     private static CompletionStage<Response> invalid(String parameter, String detail) {
-        return completed(Problem.of(400, detail).with("parameter", parameter));
+        return completed(ProblemDetails.of(400, detail).with("parameter", parameter));
     }
 
     private static long latest(List<Result> info) {
@@ -97,13 +97,13 @@ final class FeedResource extends ServiceResource {
     static Response refusalOf(Answer answer) {
         Matcher lost = POSITION_ERROR.matcher(answer.result() instanceof Result.Error error ? error.message() : "");
         if (!lost.matches()) {
-            return Problem.of(answer).toResponse();
+            return ProblemDetails.of(answer).toResponse();
         }
         String detail = lost.group(1).equals("TRIMMED")
                 ? "the feed has deleted events after this position. To go on without them, continue after "
                 : "the feed has no event at this position: a restore has undone it, or it belongs to another feed."
                         + " Discard your later events, and continue after ";
-        return Problem.of(GONE, detail + lost.group(2))
+        return ProblemDetails.of(GONE, detail + lost.group(2))
                 .with("code", lost.group(1))
                 .with("resumeAfter", lost.group(2))
                 .toResponse();

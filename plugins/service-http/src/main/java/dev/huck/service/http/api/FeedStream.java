@@ -108,7 +108,7 @@ final class FeedStream implements StreamSource {
                 .exceptionally(failure -> {
                     log.error("a stream of the feed has failed after position {}", position, failure);
                     String detail = "this node can't send the event after position " + position + "; its log says why";
-                    fail(open, Problem.of(500, detail).toResponse());
+                    fail(open, ProblemDetails.of(500, detail).toResponse());
                     return null;
                 });
     }
@@ -133,7 +133,9 @@ final class FeedStream implements StreamSource {
             ByteBuffer event = ServerSentEvent.of(id, json);
             if (event.remaining() > open.maxWriteBytes() - MAX_BATCH_BYTES) {
                 String detail = "the event at position " + id + " is too long for this node: raise --memory-budget";
-                fail(open, Problem.of(500, detail).with("code", "NOREPLY").toResponse());
+                fail(
+                        open,
+                        ProblemDetails.of(500, detail).with("code", "NOREPLY").toResponse());
                 return;
             }
             open.write(event);

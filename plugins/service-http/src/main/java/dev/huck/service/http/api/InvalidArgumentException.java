@@ -29,12 +29,12 @@ final class InvalidArgumentException extends Exception {
                 : text.substring(0, text.offsetByCodePoints(0, MAX_QUOTED_LENGTH)) + "...";
     }
 
-    Problem toProblem() {
+    ProblemDetails toProblem() {
         if (path.isEmpty()) {
-            return Problem.of(400, "the body " + getMessage());
+            return ProblemDetails.of(400, "the body " + getMessage());
         }
         String subject = path.size() == 1 ? "the parameter '" + path.getFirst() : "'" + String.join("/", path);
-        return Problem.of(400, subject + "' " + getMessage())
+        return ProblemDetails.of(400, subject + "' " + getMessage())
                 .with("parameter", path.getFirst())
                 .with(
                         "pointer",

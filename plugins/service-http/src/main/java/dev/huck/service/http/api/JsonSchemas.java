@@ -55,7 +55,7 @@ final class JsonSchemas {
     }
 
     Map<String, Object> of(ValueType type) {
-        if (type instanceof Scalar scalar) {
+        if (type instanceof ScalarType scalar) {
             return ofScalar(scalar);
         } else if (type instanceof OrNull nullable) {
             return object("anyOf", List.of(of(nullable.content()), object("type", "null")));
@@ -63,9 +63,9 @@ final class JsonSchemas {
             return object("type", "array", "items", of(list.element()));
         } else if (type instanceof MapOf map) {
             Map<String, Object> schema = object("type", "object", "additionalProperties", of(map.value()));
-            if (map.key() != Scalar.STRING) {
-                boolean isNumber = map.key() instanceof Scalar key && key.json == Scalar.Json.INTEGER;
-                schema.put("propertyNames", isNumber ? text(Scalar.INTEGER_SYNTAX) : of(map.key()));
+            if (map.key() != ScalarType.STRING) {
+                boolean isNumber = map.key() instanceof ScalarType key && key.json == ScalarType.Json.INTEGER;
+                schema.put("propertyNames", isNumber ? text(ScalarType.INTEGER_SYNTAX) : of(map.key()));
             }
             return schema;
         }
@@ -86,12 +86,13 @@ final class JsonSchemas {
         return object("type", "string", "pattern", "^" + syntax + "$");
     }
 
-    private static Map<String, Object> ofScalar(Scalar type) {
+    private static Map<String, Object> ofScalar(ScalarType type) {
         Map<String, Object> schema = switch (type.json) {
             case BOOLEAN -> object("type", "boolean");
             case INTEGER -> object("type", "integer");
             case NUMBER -> object("type", "number");
-            case EXACT_NUMBER -> text(type == Scalar.BIG_DECIMAL ? Scalar.NUMBER_SYNTAX : Scalar.INTEGER_SYNTAX);
+            case EXACT_NUMBER ->
+                text(type == ScalarType.BIG_DECIMAL ? ScalarType.NUMBER_SYNTAX : ScalarType.INTEGER_SYNTAX);
             case STRING -> object("type", "string");
         };
         if (!type.format.isEmpty()) {

@@ -44,8 +44,8 @@ record MethodModel(
 
     /** Whether commands and replies have a value as its text, without the quotes of JSON. */
     static boolean isBareText(ValueType type) {
-        return type instanceof Scalar scalar
-                ? scalar.json == Scalar.Json.STRING && scalar != Scalar.CHARS && scalar != Scalar.BYTES
+        return type instanceof ScalarType scalar
+                ? scalar.json == ScalarType.Json.STRING && scalar != ScalarType.CHARS && scalar != ScalarType.BYTES
                 : type instanceof Declared declared && declared.kind() == Declared.Kind.ENUM;
     }
 
@@ -70,7 +70,7 @@ record MethodModel(
         ValueType type = isNullable && parameter.type() instanceof OrNull orNull ? orNull.content() : parameter.type();
         if (isNullable && value == Null.INSTANCE) {
             return KOTLIN_NULL;
-        } else if (type == Scalar.BYTES) {
+        } else if (type == ScalarType.BYTES) {
             byte[] bytes = Base64.getDecoder().decode((String) value);
             if (isNullable && Arrays.equals(bytes, KOTLIN_NULL)) {
                 throw new InvalidArgumentException("has the five bytes that stand for null").in(parameter.name());
@@ -90,10 +90,10 @@ record MethodModel(
         } else if (reply instanceof Result.Bool flag) {
             return String.valueOf(flag.value());
         } else if (reply instanceof Result.Int number) {
-            if (type == Scalar.BOOLEAN) {
+            if (type == ScalarType.BOOLEAN) {
                 return String.valueOf(number.value() != 0);
             }
-            boolean isSmall = type instanceof Scalar scalar && scalar.json == Scalar.Json.INTEGER;
+            boolean isSmall = type instanceof ScalarType scalar && scalar.json == ScalarType.Json.INTEGER;
             return isSmall && number.value() == (int) number.value()
                     ? String.valueOf(number.value())
                     : "\"" + number.value() + '"';

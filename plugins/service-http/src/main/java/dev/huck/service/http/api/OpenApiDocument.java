@@ -136,7 +136,7 @@ final class OpenApiDocument {
         if (!method.exceptions().isEmpty() || method.hasUndeclaredExceptions()) {
             responses.put(
                     String.valueOf(CallResponses.EXCEPTION_STATUS),
-                    response("The method has thrown an exception.", Problem.MEDIA_TYPE, exceptions(method)));
+                    response("The method has thrown an exception.", ProblemDetails.MEDIA_TYPE, exceptions(method)));
         }
         responses.put("default", otherErrors());
         return responses;
@@ -145,12 +145,12 @@ final class OpenApiDocument {
     private Map<String, Object> otherErrors() {
         return response(
                 "The call has failed. After 503 it was not executed, and after 504 it may have been.",
-                Problem.MEDIA_TYPE,
+                ProblemDetails.MEDIA_TYPE,
                 problem());
     }
 
     private Map<String, Object> problem() {
-        return schemas.named(Problem.class, "HuckProblem", () -> {
+        return schemas.named(ProblemDetails.class, "HuckProblem", () -> {
             Map<String, Object> properties = problemProperties();
             properties.put("parameter", text("The parameter that is wrong."));
             properties.put("pointer", text("The JSON Pointer of the part that is wrong."));

@@ -40,7 +40,7 @@ final class ResultConverter {
 
     /** Converts a value from the form of a reply, where only a value with parts is written as JSON. */
     static String toJson(ValueType type, byte[] value) throws IOException {
-        if (type == Scalar.BYTES) {
+        if (type == ScalarType.BYTES) {
             return '"' + Base64.getEncoder().encodeToString(value) + '"';
         }
         String text = new String(value, StandardCharsets.UTF_8);
@@ -48,7 +48,7 @@ final class ResultConverter {
             StringBuilder quoted = new StringBuilder(text.length() + 2).append('"');
             JsonStringEncoder.getInstance().quoteAsString(text, quoted);
             return quoted.append('"').toString();
-        } else if (type == Scalar.BOOLEAN && (text.equals("1") || text.equals("0"))) {
+        } else if (type == ScalarType.BOOLEAN && (text.equals("1") || text.equals("0"))) {
             return String.valueOf(text.equals("1"));
         }
         return convertFirst(type, text, true).json();
@@ -103,8 +103,8 @@ final class ResultConverter {
                 convert(element, true);
             }
         } else if (token.isNumeric()
-                && (content instanceof Scalar scalar
-                        ? scalar.json == Scalar.Json.EXACT_NUMBER
+                && (content instanceof ScalarType scalar
+                        ? scalar.json == ScalarType.Json.EXACT_NUMBER
                         : !fitsDouble(in.getText()))) {
             copyUntil(tokenStart());
             out.append('"');
@@ -144,7 +144,7 @@ final class ResultConverter {
             return false;
         }
         double rounded = Double.parseDouble(number);
-        return Scalar.isInteger(number)
+        return ScalarType.isInteger(number)
                 ? Math.abs(rounded) < 0x1p53
                 : Double.isFinite(rounded) && BigDecimal.valueOf(rounded).compareTo(new BigDecimal(number)) == 0;
     }

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** A resource of the typed service in the group that the request's path names. All its errors are {@link Problem}s. */
+/** A resource of the typed service in the group that the request's path names. All its errors are {@link ProblemDetails}. */
 abstract class ServiceResource implements Resource {
     static final String JSON = "application/json";
 
@@ -25,7 +25,7 @@ abstract class ServiceResource implements Resource {
 
     @Override
     public final Response refusal(Response plain) {
-        return Problem.of(plain).toResponse();
+        return ProblemDetails.of(plain).toResponse();
     }
 
     @Override
@@ -48,7 +48,7 @@ abstract class ServiceResource implements Resource {
                         : CompletableFuture.completedFuture(isService))
                 .thenCompose(answer -> {
                     if (!(answer.result() instanceof Result.Bulk description)) {
-                        return completed(answer.result().isError() ? Problem.of(answer) : noService(group, ""));
+                        return completed(answer.result().isError() ? ProblemDetails.of(answer) : noService(group, ""));
                     }
                     ServiceModel model;
                     try {
@@ -60,11 +60,12 @@ abstract class ServiceResource implements Resource {
                 });
     }
 
-    private static Problem noService(String group, String reason) {
-        return Problem.of(404, "there is nothing here: the group '" + group + "' runs no typed service" + reason);
+    private static ProblemDetails noService(String group, String reason) {
+        return ProblemDetails.of(
+                404, "there is nothing here: the group '" + group + "' runs no typed service" + reason);
     }
 
-    static CompletionStage<Response> completed(Problem problem) {
+    static CompletionStage<Response> completed(ProblemDetails problem) {
         return CompletableFuture.completedFuture(problem.toResponse());
     }
 }

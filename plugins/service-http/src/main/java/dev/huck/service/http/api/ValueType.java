@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The type of a parameter, result or event. The check of arguments, the conversion of results and the OpenAPI schemas all follow it. */
-sealed interface ValueType permits Scalar, ValueType.ListOf, ValueType.MapOf, ValueType.OrNull, ValueType.Declared {
+sealed interface ValueType permits ScalarType, ValueType.ListOf, ValueType.MapOf, ValueType.OrNull, ValueType.Declared {
 
     /** A list, set, collection or array. */
     record ListOf(ValueType element) implements ValueType {}

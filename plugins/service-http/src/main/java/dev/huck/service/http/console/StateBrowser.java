@@ -63,8 +63,8 @@ final class StateBrowser implements DataBrowser {
     }
 
     private static List<StatePart> parts(Result reply) {
-        return Fields.elements(reply).stream()
-                .map(Fields::of)
+        return ReplyFields.elements(reply).stream()
+                .map(ReplyFields::of)
                 .map(StatePart::new)
                 .toList();
     }
@@ -103,7 +103,7 @@ final class StateBrowser implements DataBrowser {
         if (!prefix.isEmpty()) {
             arguments.addAll(List.of("prefix", prefix));
         }
-        return send(request, arguments.toArray()).thenApply(reply -> page(Fields.of(reply), !prefix.isEmpty()));
+        return send(request, arguments.toArray()).thenApply(reply -> page(ReplyFields.of(reply), !prefix.isEmpty()));
     }
 
     private static DataTable overview(String group, List<StatePart> parts) {
@@ -112,14 +112,14 @@ final class StateBrowser implements DataBrowser {
         return table;
     }
 
-    private static DataTable page(Fields reply, boolean isSearch) {
+    private static DataTable page(ReplyFields reply, boolean isSearch) {
         StatePart part = new StatePart(reply);
-        List<String> columns = Fields.texts(reply.get("columns"));
+        List<String> columns = ReplyFields.texts(reply.get("columns"));
         DataTable table = new DataTable(columns.stream().map(part::heading).toArray(String[]::new));
-        List<Result> rows = Fields.elements(reply.get("rows"));
+        List<Result> rows = ReplyFields.elements(reply.get("rows"));
         boolean isCut = false;
         for (Result row : rows) {
-            List<String> texts = Fields.texts(row);
+            List<String> texts = ReplyFields.texts(row);
             isCut |= texts.stream().anyMatch(text -> text.endsWith("…"));
             String[] cells = new String[columns.size()];
             for (int i = 0; i < cells.length; i++) {
@@ -140,7 +140,7 @@ final class StateBrowser implements DataBrowser {
             if (reply instanceof Result.Nil) {
                 return new DataTable().note("This does not exist any more.");
             }
-            Fields range = Fields.of(reply);
+            ReplyFields range = ReplyFields.of(reply);
             long next = range.get("next").asLong();
             boolean isWhole = offset == 0 && next == 0;
             String json = range.text("json");

@@ -8,7 +8,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
 /** Puts a part of a service's state into words, from the summary that {@code HUCK.STATE} gives. */
-record StatePart(Fields summary) {
+record StatePart(ReplyFields summary) {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss 'UTC'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 

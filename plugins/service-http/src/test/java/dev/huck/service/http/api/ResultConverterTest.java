@@ -18,10 +18,10 @@ class ResultConverterTest {
     private static final Declared TREE = new Declared(Declared.Kind.RECORD, "Tree");
 
     static {
-        TREE.add("lông", "lông", OrNull.of(Scalar.LONG), true);
-        TREE.add("int", "int", Scalar.INT, true);
-        TREE.add("text", "text", Scalar.STRING, true);
-        TREE.add("prices", "prices", new MapOf(Scalar.STRING, Scalar.BIG_DECIMAL), true);
+        TREE.add("lông", "lông", OrNull.of(ScalarType.LONG), true);
+        TREE.add("int", "int", ScalarType.INT, true);
+        TREE.add("text", "text", ScalarType.STRING, true);
+        TREE.add("prices", "prices", new MapOf(ScalarType.STRING, ScalarType.BIG_DECIMAL), true);
         TREE.add("children", "children", new ListOf(TREE), true);
     }
 
@@ -49,10 +49,11 @@ class ResultConverterTest {
     @Test
     void valueEndsWhereTheTextGoesOn() throws IOException {
         assertEquals(
-                "\"-5\"", ResultConverter.convertFirst(Scalar.LONG, "-5", true).json());
+                "\"-5\"",
+                ResultConverter.convertFirst(ScalarType.LONG, "-5", true).json());
         assertEquals(
                 "\"a b\"",
-                ResultConverter.convertFirst(Scalar.CHARS, "\"a b\"", true).json());
+                ResultConverter.convertFirst(ScalarType.CHARS, "\"a b\"", true).json());
         assertEquals(
                 new ResultConverter.Converted("{}", 14),
                 ResultConverter.convertFirst(null, " {\"@type\":\"A\"} {", false));

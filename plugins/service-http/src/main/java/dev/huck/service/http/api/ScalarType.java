@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The types without parts, with their JSON and the texts that they accept. */
-enum Scalar implements ValueType {
+enum ScalarType implements ValueType {
     BOOLEAN(Json.BOOLEAN, "", "true or false", "boolean", "java.lang.Boolean"),
     BYTE(Json.INTEGER, "int32", "an integer from -128 to 127", "byte", "java.lang.Byte"),
     SHORT(Json.INTEGER, "int32", "an integer from -32768 to 32767", "short", "java.lang.Short"),
@@ -93,15 +93,15 @@ enum Scalar implements ValueType {
     @SuppressWarnings("ImmutableEnumChecker") // The set is immutable.
     private final Set<String> javaNames;
 
-    Scalar(Json json, String format, String expected, String... javaNames) {
+    ScalarType(Json json, String format, String expected, String... javaNames) {
         this(json, format, expected, "", Set.of(javaNames));
     }
 
-    Scalar(String format, String example, Class<?> type) {
+    ScalarType(String format, String example, Class<?> type) {
         this(Json.STRING, format, "a string such as \"" + example + "\"", example, Set.of(type.getName()));
     }
 
-    Scalar(Json json, String format, String expected, String example, Set<String> javaNames) {
+    ScalarType(Json json, String format, String expected, String example, Set<String> javaNames) {
         this.json = json;
         this.format = format;
         this.expected = expected;
@@ -110,8 +110,8 @@ enum Scalar implements ValueType {
     }
 
     /** Returns null if the class is no scalar. */
-    static @Nullable Scalar ofClass(String name) {
-        for (Scalar each : values()) {
+    static @Nullable ScalarType ofClass(String name) {
+        for (ScalarType each : values()) {
             if (each.javaNames.contains(name)) {
                 return each;
             }

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Builds an error response in the format of RFC 9457. */
-final class Problem {
+final class ProblemDetails {
     static final String MEDIA_TYPE = "application/problem+json";
 
     private static final Pattern CODE = Pattern.compile("[A-Z]{3,}");
@@ -25,18 +25,18 @@ final class Problem {
     private final Map<String, Object> members;
     private final Map<String, String> headers = new LinkedHashMap<>();
 
-    private Problem(int status, String detail) {
+    private ProblemDetails(int status, String detail) {
         this.status = status;
         String title = HttpResponseStatus.valueOf(status).reasonPhrase();
         members = JsonTree.object("type", "about:blank", "title", title, "status", status, "detail", detail);
     }
 
-    static Problem of(int status, String detail) {
-        return new Problem(status, detail);
+    static ProblemDetails of(int status, String detail) {
+        return new ProblemDetails(status, detail);
     }
 
     /** Returns the problem for an error reply, with the status of {@link Response#error}. */
-    static Problem of(Answer answer) {
+    static ProblemDetails of(Answer answer) {
         if (answer.result() instanceof Result.Error error
                 && TEMPORARY_CODES.contains(ReservedErrors.code(error.message()))) {
             return of(Response.error(new Answer(error, Answer.Outcome.REFUSED)));
@@ -45,10 +45,10 @@ final class Problem {
     }
 
     /** Returns the problem with the status, the headers and the sentence of a response in plain text. */
-    static Problem of(Response plain) {
+    static ProblemDetails of(Response plain) {
         String text = new String(plain.body(), StandardCharsets.UTF_8).stripTrailing();
         String code = ReservedErrors.code(text);
-        Problem problem = CODE.matcher(code).matches()
+        ProblemDetails problem = CODE.matcher(code).matches()
                 ? of(plain.status(), text.substring(code.length()).stripLeading())
                         .with("code", code)
                 : of(plain.status(), text);
@@ -58,7 +58,7 @@ final class Problem {
     }
 
     /** Adds a member, whose value is a {@link JsonTree}, and returns this problem. */
-    Problem with(String name, Object value) {
+    ProblemDetails with(String name, Object value) {
         members.put(name, value);
         return this;
     }

@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.Objects;
 
 /** A map in a reply. */
-record Fields(Map<String, Result> values) {
-    static Fields of(Result reply) {
+record ReplyFields(Map<String, Result> values) {
+    static ReplyFields of(Result reply) {
         Map<String, Result> values = new HashMap<>();
         for (var each = elements(reply).iterator(); each.hasNext(); ) {
             values.put(each.next().asString(), each.next());
         }
-        return new Fields(values);
+        return new ReplyFields(values);
     }
 
     static List<Result> elements(Result reply) {
