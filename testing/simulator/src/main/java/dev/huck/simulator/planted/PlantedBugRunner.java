@@ -30,11 +30,6 @@ import org.slf4j.Logger;
 public final class PlantedBugRunner {
     /** After this many seeds, a bug counts as not found. */
     public static final int MAX_SEEDS = 5_000;
-    /**
-     * The maximum number of seeds to try when the seed from an earlier report does not find the bug. It is small to
-     * keep such a run short.
-     */
-    private static final int MAX_FALLBACK_SEEDS = 100;
 
     private final Path home;
     private final int threads;
@@ -59,8 +54,8 @@ public final class PlantedBugRunner {
     }
 
     /**
-     * Returns a faster runner: for each bug it first tries the seed from an earlier report, and a hundred other seeds
-     * if that seed does not find the bug.
+     * Returns a faster runner: for each bug it first tries the seed from an earlier report. A change of the engine
+     * changes what a seed does, so the usual search follows if that seed does not find the bug.
      *
      * @param table a table written by {@link #run}
      * @throws IOException when the table can't be read
@@ -161,7 +156,7 @@ public final class PlantedBugRunner {
         }
         table.add(bug, finding == null ? 0 : finding.seed, finding == null ? null : finding.violation);
         if (finding == null) {
-            out.println("bug=" + bug.name() + " seeds=" + maxSeeds() + " found=no");
+            out.println("bug=" + bug.name() + " seeds=" + MAX_SEEDS + " found=no");
             out.println("  " + bug.title());
             return false;
         }
@@ -174,10 +169,6 @@ public final class PlantedBugRunner {
             out.println("  but without the bug seed " + finding.seed + " fails too: " + real);
         }
         return real == null;
-    }
-
-    private int maxSeeds() {
-        return known.isEmpty() ? MAX_SEEDS : MAX_FALLBACK_SEEDS;
     }
 
     private static String shortened(String text) {
@@ -236,7 +227,7 @@ public final class PlantedBugRunner {
     private @Nullable FailingSeed find(PatchedSimulator code, PlantedBug bug) {
         PrimitiveIterator.OfLong seeds = LongStream.iterate(1, seed -> seed + 1)
                 .filter(bug::isDetectableWith)
-                .limit(maxSeeds())
+                .limit(MAX_SEEDS)
                 .iterator();
         FailingSeed[] first = new FailingSeed[1];
         List<Thread> workers = new ArrayList<>();
