@@ -243,7 +243,9 @@ final class ShardedClusterClients {
 
     private static RedissonClient connectRedisson(List<String> nodes) {
         Config config = new Config().setCodec(StringCodec.INSTANCE);
+        // By default, a command's retries may end before Redisson next reads the topology.
         config.useClusterServers()
+                .setScanInterval(1_000)
                 .addNodeAddress(nodes.stream().map(node -> "redis://" + node).toArray(String[]::new));
         return Redisson.create(config);
     }
