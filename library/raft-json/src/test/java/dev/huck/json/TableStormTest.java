@@ -24,6 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Runs a bank in storms, whose nodes keep their tables in the heap or on disk. */
 class TableStormTest {
@@ -219,6 +220,7 @@ class TableStormTest {
 
     @Test
     @Tag("long")
+    @Timeout(1_200)
     void sumNeverChangesInManyStorms() {
         storm().from(4).seeds(100).run();
     }
