@@ -127,6 +127,7 @@ public abstract class TableStoreMapContract {
 
     @Test
     @Tag("ci")
+    @Timeout(600)
     void keysAndValuesMayHaveTheGreatestLength() throws IOException {
         keepsEntryOf(64 << 20);
     }
