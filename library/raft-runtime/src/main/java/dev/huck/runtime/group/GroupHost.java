@@ -158,6 +158,14 @@ public final class GroupHost implements GroupContext, RouterFactory, GroupLocato
         return running == null ? ClusterHealthSource.NONE : running;
     }
 
+    /** Ends the polls and the answers to polls. A failed node may wait long for its disk, and must count as down meanwhile. */
+    public void onNodeFailed() {
+        HealthPoller running = poller;
+        if (running != null) {
+            running.close();
+        }
+    }
+
     /** See {@link HealthPoller#last}. */
     public @Nullable ClusterHealth latestHealth() {
         HealthPoller running = poller;

@@ -208,7 +208,7 @@ public final class HealthPoller implements ClusterHealthSource {
         return thread.isCurrent();
     }
 
-    /** Fails the polls that callers wait for, once the node has stopped. */
+    /** Fails the polls that callers wait for, once the node has stopped or failed. */
     public void close() {
         isClosed = true;
         for (CompletableFuture<ClusterHealth> caller : List.copyOf(unanswered)) {

@@ -571,6 +571,7 @@ public abstract class AbstractNode implements Node, Gateway {
             }
             abort(cause);
             isAborted = true;
+            groupHost.onNodeFailed();
         } catch (OutOfMemoryError e) {
             recordFailure(e);
             throw e;

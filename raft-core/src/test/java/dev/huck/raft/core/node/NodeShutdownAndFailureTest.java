@@ -415,16 +415,8 @@ class NodeShutdownAndFailureTest {
         CountDownLatch armed = new CountDownLatch(1);
         CountDownLatch entered = new CountDownLatch(1);
         CountDownLatch released = new CountDownLatch(1);
-        ManualTimeoutEnvironment world = new ManualTimeoutEnvironment(store -> new DelegatingLogStore(store) {
-            @Override
-            public void sync() throws IOException {
-                if (armed.getCount() == 0) {
-                    entered.countDown();
-                    awaitUninterruptibly(released);
-                }
-                super.sync();
-            }
-        });
+        ManualTimeoutEnvironment world =
+                new ManualTimeoutEnvironment(store -> hangingSync(store, armed, entered, released));
         RaftNode node = world.open();
         awaitLeader(node);
         // The next sync is the final sync of the shutdown.
@@ -437,6 +429,46 @@ class NodeShutdownAndFailureTest {
         assertTrue(String.valueOf(stopped.getMessage()).contains("disk has not answered"), stopped.getMessage());
         assertTrue(world.transportClosed);
         released.countDown();
+    }
+
+    @Test
+    void failedNodeReportsNoClusterHealthWhileItWaitsForItsDisk() throws Exception {
+        CountDownLatch armed = new CountDownLatch(1);
+        CountDownLatch entered = new CountDownLatch(1);
+        CountDownLatch released = new CountDownLatch(1);
+        RaftNode node = new NodeTestEnvironment(store -> hangingSync(store, armed, entered, released)).open();
+        awaitLeader(node);
+        node.clusterHealth().toCompletableFuture().get(10, TimeUnit.SECONDS);
+        armed.countDown();
+        CompletionStage<?> write = node.client().send("inc");
+        entered.await();
+        node.kill();
+        try {
+            ExecutionException refused = assertThrows(
+                    ExecutionException.class,
+                    () -> node.clusterHealth().toCompletableFuture().get(10, TimeUnit.SECONDS));
+            assertInstanceOf(HuckException.Stopped.class, refused.getCause());
+            assertFalse(node.closed().toCompletableFuture().isDone());
+        } finally {
+            released.countDown();
+            node.close();
+        }
+        assertTrue(
+                write.toCompletableFuture().get(10, TimeUnit.SECONDS).toString().contains("UNKNOWN"));
+    }
+
+    private static LogStore hangingSync(
+            LogStore store, CountDownLatch armed, CountDownLatch entered, CountDownLatch released) {
+        return new DelegatingLogStore(store) {
+            @Override
+            public void sync() throws IOException {
+                if (armed.getCount() == 0) {
+                    entered.countDown();
+                    awaitUninterruptibly(released);
+                }
+                super.sync();
+            }
+        };
     }
 
     @Test
