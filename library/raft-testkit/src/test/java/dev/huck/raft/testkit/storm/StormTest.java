@@ -9,10 +9,12 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.huck.common.MachineWrappers;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.ComparableState;
+import dev.huck.raft.api.ForwardingMachine;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Snapshot;
@@ -87,6 +89,20 @@ class StormTest {
     @Test
     void deterministicStateMachinePassesTheStorm() {
         Storm.of(WordCountMachine::new).commands(StormTest::words).seeds(20).run();
+    }
+
+    private static final class HidingWrapper extends WordCountMachine {
+        HidingWrapper() {
+            MachineWrappers.requireVisible(new ForwardingMachine(new WordCountMachine()) {});
+        }
+    }
+
+    @Test
+    void wrapperThatHidesAMachineIsNamedInTheFailure() {
+        StormFailure failure = assertThrows(
+                StormFailure.class,
+                Storm.of(HidingWrapper::new).commands(StormTest::words).seeds(1)::run);
+        assertTrue(String.valueOf(failure.getMessage()).contains("$HidingWrapper hides the"), failure.getMessage());
     }
 
     /** A client program that increments the count of its own word, and so knows which replies are possible. */

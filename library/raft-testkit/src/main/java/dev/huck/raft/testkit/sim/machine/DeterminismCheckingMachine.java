@@ -1,5 +1,6 @@
 package dev.huck.raft.testkit.sim.machine;
 
+import dev.huck.common.MachineWrappers;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
@@ -71,7 +72,7 @@ public final class DeterminismCheckingMachine extends ForwardingMachine implemen
             RestoreCheck restores,
             StateMachineFaultInjector trouble,
             int stateEvery) {
-        super(fresh.get());
+        super(MachineWrappers.create(fresh)); // The node's own check would blame this class for the user's wrapper.
         this.nodeName = nodeName;
         this.fresh = fresh;
         this.agreement = agreement;
