@@ -6,8 +6,8 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.KeyListener;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
+import dev.huck.raft.api.redis.RedisWriteContext;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -29,8 +29,8 @@ final class ClonePlantedBugs {
     static Supplier<Machine> expiresByItsOwnClock() {
         return planted((node, commands) -> handler -> (context, command, reply) -> handler.run(
                 with(
-                        WriteContext.class,
-                        context,
+                        RedisWriteContext.class,
+                        (RedisWriteContext) context,
                         "isPast",
                         (real, arguments) -> real.isPast((long) arguments[0] - node % 5 * CLOCK_SKEW_NANOS)),
                 command,
@@ -41,8 +41,8 @@ final class ClonePlantedBugs {
     static Supplier<Machine> expiresFieldsByItsOwnClock() {
         return planted((node, commands) -> handler -> (context, command, reply) -> handler.run(
                 with(
-                        WriteContext.class,
-                        context,
+                        RedisWriteContext.class,
+                        (RedisWriteContext) context,
                         "isPast",
                         (real, arguments) -> real.isPast(
                                 (long) arguments[0] - (isCalledBy(".HashValue") ? node % 5 * CLOCK_SKEW_NANOS : 0))),
@@ -53,8 +53,8 @@ final class ClonePlantedBugs {
     static Supplier<Machine> showsScriptsItsOwnClock() {
         return planted((node, commands) -> handler -> (context, command, reply) -> handler.run(
                 with(
-                        WriteContext.class,
-                        context,
+                        RedisWriteContext.class,
+                        (RedisWriteContext) context,
                         "nanos",
                         (real, none) ->
                                 real.nanos() + (isCalledBy(".TransactionBuiltins") ? node * CLOCK_SKEW_NANOS : 0)),
@@ -70,8 +70,10 @@ final class ClonePlantedBugs {
     static Supplier<Machine> evictsWithLocalRandomness() {
         return planted((node, commands) -> {
             SplittableRandom own = new SplittableRandom(node);
-            return handler -> (context, command, reply) ->
-                    handler.run(with(WriteContext.class, context, "random", (real, none) -> own), command, reply);
+            return handler -> (context, command, reply) -> handler.run(
+                    with(RedisWriteContext.class, (RedisWriteContext) context, "random", (real, none) -> own),
+                    command,
+                    reply);
         });
     }
 
@@ -106,8 +108,10 @@ final class ClonePlantedBugs {
     }
 
     static Supplier<Machine> neverPushesBack() {
-        return planted((node, commands) -> handler -> (context, command, reply) ->
-                handler.run(with(WriteContext.class, context, "ifUndelivered", (real, write) -> null), command, reply));
+        return planted((node, commands) -> handler -> (context, command, reply) -> handler.run(
+                with(RedisWriteContext.class, (RedisWriteContext) context, "ifUndelivered", (real, write) -> null),
+                command,
+                reply));
     }
 
     /** Makes the next write after the flag is set fail with an I/O error, so that the node rebuilds its state. */

@@ -9,20 +9,13 @@ import dev.huck.coordination.Coordinator;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.ComparableState;
-import dev.huck.raft.api.Machine;
-import dev.huck.raft.api.Snapshot;
-import dev.huck.raft.api.UnescapedErrors;
-import dev.huck.raft.api.VersionRange;
+import dev.huck.raft.api.ForwardingMachine;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.testkit.storm.Storm;
-import java.io.DataInput;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -145,28 +138,18 @@ class RegistrationStormTest {
 
     /** A coordinator that records its writes and ticks by their replicated time. */
     @SuppressWarnings("ReferenceEquality")
-    private static final class RecordingCoordinator implements Machine, UnescapedErrors {
-        private final Coordinator coordinator = new Coordinator();
+    private static final class RecordingCoordinator extends ForwardingMachine {
         private final Map<Long, Step> log;
 
         RecordingCoordinator(Map<Long, Step> log) {
+            super(new Coordinator());
             this.log = log;
-        }
-
-        @Override
-        public Optional<ComparableState> comparableState() {
-            return coordinator.comparableState();
-        }
-
-        @Override
-        public boolean isSentUnescaped(String error) {
-            return coordinator.isSentUnescaped(error);
         }
 
         @Override
         public void command(Applier applier, Command command) {
             if (applier.caller() != Caller.NONE || command.is(0, "get")) {
-                coordinator.command(applier, command);
+                super.command(applier, command);
                 return;
             }
             applier.write(
@@ -200,33 +183,8 @@ class RegistrationStormTest {
 
         @Override
         public void tick(WriteContext context) throws IOException {
-            coordinator.tick(context);
+            super.tick(context);
             addStep(context, null);
-        }
-
-        @Override
-        public long nextTick() {
-            return coordinator.nextTick();
-        }
-
-        @Override
-        public CommandTable commands() {
-            return coordinator.commands();
-        }
-
-        @Override
-        public VersionRange versions() {
-            return coordinator.versions();
-        }
-
-        @Override
-        public Snapshot snapshot() {
-            return coordinator.snapshot();
-        }
-
-        @Override
-        public void restore(DataInput in) throws IOException {
-            coordinator.restore(in);
         }
     }
 }
