@@ -248,7 +248,8 @@ class NamespacesIT {
 
             assertTrue(nextEvent(changes).matches("(gone|unavailable) .*"));
             assertStartsWith("lost", nextEvent(first));
-            assertTrue(follow.readUntilClosed().matches("(?s).*-(NOTFOUND|CLUSTERDOWN) .*"));
+            String end = follow.readUntilClosed();
+            assertTrue(end.matches("(?s).*-(GONE|CLUSTERDOWN) .*"), end);
         }
         assertEquals("OK", ask(1, "create-namespace web " + addresses(2)));
         try (BufferedReader changes = events(3, "", root + "/keys/k?stream=true")) {
