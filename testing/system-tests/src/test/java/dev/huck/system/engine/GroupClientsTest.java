@@ -178,13 +178,15 @@ class GroupClientsTest {
     void databasesTransactionsAndScriptsBelongToTheGroup(int node) throws IOException {
         RespTestClient client = connect(node, "g");
         assertEquals(
-                "[OK, OK, ERR, OK, null, OK, QUEUED, QUEUED, QUEUED, [1, PONG, 2], OK]",
+                "[OK, OK, ERR, OK, ERR, OK, null, OK, QUEUED, QUEUED, QUEUED, [1, PONG, 2], OK]",
                 pipeline(
                         client,
                         "SELECT 1",
                         "SET k 1",
                         "RAFT GROUP USE h",
                         "SELECT 0",
+                        "GET k", // It may be meant for the refused group.
+                        "RAFT GROUP USE g",
                         "GET k",
                         "MULTI",
                         "INCR n",

@@ -287,11 +287,12 @@ class ShardsTest {
     @Test
     void onlyTheFirstDatabaseExists() throws IOException {
         assertEquals(
-                "[OK, ERR, OK, ERR, ERR, ERR, [a]]",
+                "[ERR, ERR, OK, OK, ERR, ERR, ERR, [a]]",
                 pipeline(
                         local,
-                        "SELECT 0",
                         "SELECT 1",
+                        "SET b 1", // It is meant for the refused database.
+                        "SELECT 0",
                         "SET a 1",
                         "MOVE a 1",
                         "SWAPDB 0 1",
