@@ -35,6 +35,7 @@ class SoakIT {
     private static final Duration LENGTH = Duration.ofMinutes(Integer.getInteger("huck.soak.minutes", 25));
     private static final long SEED = Long.getLong("huck.it.seed", 1);
     private static final int SHARDS = 6;
+    private static final long BACKLOG_MB = 12;
     private static final List<String> ZONES = List.of("a", "b", "c", "a", "b");
     /** A restart would hide a leak, so this many nodes are only paused. */
     private static final int NEVER_KILLED = 2;
@@ -73,13 +74,15 @@ class SoakIT {
             NodeProcess first = cluster.nodes().get(0);
             awaitReady(cluster);
             change(first, "REBALANCE");
-            assertEquals("OK", first.askWithRetry("REPLICATION", "BACKLOG", "12mb"));
+            assertEquals("OK", first.askWithRetry("REPLICATION", "BACKLOG", BACKLOG_MB + "mb"));
             awaitReady(standby.grow(1));
             List<Object> words = new ArrayList<>(List.of(BackgroundProgram.CLONE, "follow"));
             cluster.nodes().forEach(node -> words.add(node.address()));
             words.addAll(List.of("--to", standby.nodes().get(0).address()));
             try (BackgroundProgram follow = new BackgroundProgram(folder, words.toArray())) {
                 follow.awaitText("up to date");
+                // On a slow machine, the load would still be filling the backlog at the first measurement.
+                SoakLoad.fill(first, standby.nodes().get(0), BACKLOG_MB << 20);
                 counters = soak(cluster, backups);
                 Await.until(
                         "the standby to have every increment",

@@ -7,6 +7,7 @@ import dev.huck.harness.NodeProcess;
 import dev.huck.harness.RespTestClient;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -22,9 +23,13 @@ final class SoakLoad implements AutoCloseable {
     private static final int CLIENTS = 4;
     private static final int COUNTERS = 200;
     private static final int KEYS = 2_000;
+    /** Enough keys to reach every shard. */
+    private static final int ROUND_KEYS = 60;
+
     private static final int STEPS_PER_CONNECTION = 50;
     private static final long PAUSE_MILLIS = 50;
     private static final int TIMEOUT_MILLIS = 3_000;
+    private static final int FILL_TIMEOUT_MILLIS = 60_000;
     private static final String VALUE = "v".repeat(500);
 
     private final List<NodeProcess> nodes;
@@ -46,6 +51,36 @@ final class SoakLoad implements AutoCloseable {
                 return null;
             }));
         }
+    }
+
+    /**
+     * Writes the load's large values in rounds, until their total size has reached a number of bytes. Each round waits for the
+     * standby, which would otherwise fall out of the backlog.
+     */
+    static void fill(NodeProcess node, NodeProcess standby, long bytes) throws Exception {
+        try (RespTestClient client = new RespTestClient(node.host(), node.port(), FILL_TIMEOUT_MILLIS)) {
+            for (long written = 0; written < bytes; written += 2L * KEYS * VALUE.length()) {
+                String round = Long.toString(written);
+                List<Object[]> commands = new ArrayList<>();
+                for (int key = 0; key < KEYS; key++) {
+                    commands.add(new Object[] {"SET", "string:" + key, VALUE});
+                    commands.add(new Object[] {"HSET", tag(key) + "hash", key, VALUE});
+                }
+                List<Object> read = new ArrayList<>(List.of("MGET"));
+                for (int key = 0; key < ROUND_KEYS; key++) {
+                    commands.add(new Object[] {"SET", "round:" + key, round});
+                    read.add("round:" + key);
+                }
+                client.pipelineWithRetry(commands);
+                Await.until(
+                        "the standby to have the round",
+                        () -> Collections.nCopies(ROUND_KEYS, round).equals(standby.askWithRetry(read.toArray())));
+            }
+        }
+    }
+
+    private static String tag(int key) {
+        return "{" + key % 20 + "}";
     }
 
     private void run(int number, SplittableRandom random) throws InterruptedException {
@@ -94,7 +129,7 @@ final class SoakLoad implements AutoCloseable {
 
     private static List<Object[]> mixedCommands(SplittableRandom random) {
         int key = random.nextInt(KEYS);
-        String tag = "{" + key % 20 + "}";
+        String tag = tag(key);
         List<Object[]> commands = new ArrayList<>(List.of(
                 new Object[] {"SET", "expiring:" + random.nextLong(), VALUE, "PX", 2_000},
                 new Object[] {"MGET", "string:" + key, "string:" + random.nextInt(KEYS)},
