@@ -1,5 +1,6 @@
 package dev.huck.system.soak;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.harness.Await;
@@ -7,7 +8,6 @@ import dev.huck.harness.NodeProcess;
 import dev.huck.harness.RespTestClient;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -24,12 +24,12 @@ final class SoakLoad implements AutoCloseable {
     private static final int COUNTERS = 200;
     private static final int KEYS = 2_000;
     /** Enough keys to reach every shard. */
-    private static final int ROUND_KEYS = 60;
+    private static final int FILL_KEYS = 60;
 
+    private static final int FILL_VALUE_BYTES = 32 << 10;
     private static final int STEPS_PER_CONNECTION = 50;
     private static final long PAUSE_MILLIS = 50;
     private static final int TIMEOUT_MILLIS = 3_000;
-    private static final int FILL_TIMEOUT_MILLIS = 60_000;
     private static final String VALUE = "v".repeat(500);
 
     private final List<NodeProcess> nodes;
@@ -54,33 +54,20 @@ final class SoakLoad implements AutoCloseable {
     }
 
     /**
-     * Writes the load's large values in rounds, until their total size has reached a number of bytes. Each round waits for the
-     * standby, which would otherwise fall out of the backlog.
+     * Overwrites some keys in rounds, until the values amount to a number of bytes. Each round waits for the standby, which would
+     * otherwise fall out of the backlog.
      */
     static void fill(NodeProcess node, NodeProcess standby, long bytes) throws Exception {
-        try (RespTestClient client = new RespTestClient(node.host(), node.port(), FILL_TIMEOUT_MILLIS)) {
-            for (long written = 0; written < bytes; written += 2L * KEYS * VALUE.length()) {
-                String round = Long.toString(written);
-                List<Object[]> commands = new ArrayList<>();
-                for (int key = 0; key < KEYS; key++) {
-                    commands.add(new Object[] {"SET", "string:" + key, VALUE});
-                    commands.add(new Object[] {"HSET", tag(key) + "hash", key, VALUE});
-                }
-                List<Object> read = new ArrayList<>(List.of("MGET"));
-                for (int key = 0; key < ROUND_KEYS; key++) {
-                    commands.add(new Object[] {"SET", "round:" + key, round});
-                    read.add("round:" + key);
-                }
-                client.pipelineWithRetry(commands);
-                Await.until(
-                        "the standby to have the round",
-                        () -> Collections.nCopies(ROUND_KEYS, round).equals(standby.askWithRetry(read.toArray())));
+        for (long written = 0; written < bytes; written += FILL_KEYS * FILL_VALUE_BYTES) {
+            String value = written + "f".repeat(FILL_VALUE_BYTES);
+            for (int key = 0; key < FILL_KEYS; key++) {
+                assertEquals("OK", node.askWithRetry("SET", "fill:" + key, value));
+            }
+            for (int key = 0; key < FILL_KEYS; key++) {
+                String name = "fill:" + key;
+                Await.until("the standby to have " + name, () -> value.equals(standby.askWithRetry("GET", name)));
             }
         }
-    }
-
-    private static String tag(int key) {
-        return "{" + key % 20 + "}";
     }
 
     private void run(int number, SplittableRandom random) throws InterruptedException {
@@ -129,7 +116,7 @@ final class SoakLoad implements AutoCloseable {
 
     private static List<Object[]> mixedCommands(SplittableRandom random) {
         int key = random.nextInt(KEYS);
-        String tag = tag(key);
+        String tag = "{" + key % 20 + "}";
         List<Object[]> commands = new ArrayList<>(List.of(
                 new Object[] {"SET", "expiring:" + random.nextLong(), VALUE, "PX", 2_000},
                 new Object[] {"MGET", "string:" + key, "string:" + random.nextInt(KEYS)},
