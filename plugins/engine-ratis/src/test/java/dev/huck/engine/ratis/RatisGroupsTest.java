@@ -298,18 +298,14 @@ class RatisGroupsTest {
     }
 
     @Test
-    void firstGroupNeedsAllNodesAndMarksTheirDirectories() throws Exception {
+    void nodeThatMissedTheFirstGroupMarksItsDirectoryWhenItReturns() throws Exception {
         startCluster("a", "b", "c");
         kill("c");
-        String refusal = assertThrows(
-                        ExecutionException.class, () -> await(node("b").groups().create("orders", "default", 1)))
-                .getMessage();
-        assertTrue(String.valueOf(refusal).contains("start or update c, and"), refusal);
+        await(node("b").groups().create("orders", "default", List.of("a")));
         Path file = folder.resolve("c").resolve("engine");
         assertFalse(Files.readAllLines(file).contains("groups"));
 
         restart("c");
-        await(node("b").groups().create("orders", "default", List.of("a")));
         eventually("the mark", () -> Files.readAllLines(file).contains("groups"));
     }
 
