@@ -185,7 +185,7 @@ class GroupClientsTest {
                         "SET k 1",
                         "RAFT GROUP USE h",
                         "SELECT 0",
-                        "GET k", // It may be meant for the refused group.
+                        "GET k", // This read may be meant for the refused group.
                         "RAFT GROUP USE g",
                         "GET k",
                         "MULTI",

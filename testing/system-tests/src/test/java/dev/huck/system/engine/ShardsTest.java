@@ -291,7 +291,7 @@ class ShardsTest {
                 pipeline(
                         local,
                         "SELECT 1",
-                        "SET b 1", // It is meant for the refused database.
+                        "SET b 1", // This write is meant for the refused database.
                         "SELECT 0",
                         "SET a 1",
                         "MOVE a 1",

@@ -82,7 +82,7 @@ class SoakIT {
             try (BackgroundProgram follow = new BackgroundProgram(folder, words.toArray())) {
                 follow.awaitText("up to date");
                 // On a slow machine, the load would still be filling the backlog at the first measurement.
-                // Twice its size is written, because the shards get unequal parts.
+                // Twice the backlog's size is written, because the shards get unequal parts.
                 SoakLoad.fill(first, standby.nodes().get(0), (2 * BACKLOG_MB) << 20);
                 counters = soak(cluster, backups);
                 Await.until(
