@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Tests when a node compacts the logs of its replicas, and when it refuses new data. */
@@ -34,6 +35,11 @@ class DiskBudgetTest {
         public Optional<DiskSpace.DiskSpaceMeter> space() {
             return Optional.of(() -> space);
         }
+
+        @Override
+        public long nanoTime() {
+            return thread.now();
+        }
     };
 
     private final DiskBudget budget =
@@ -46,6 +52,7 @@ class DiskBudgetTest {
         long sinceSnapshot;
         long applied;
         int snapshots;
+        long compactionSeconds;
 
         Replica() throws IOException {
             usage.attach(this, files);
@@ -84,7 +91,11 @@ class DiskBudgetTest {
             snapshots++;
             usage.setLogBytes(isUrgent ? 0 : sinceSnapshot);
             sinceSnapshot = 0;
-            then.run();
+            if (compactionSeconds == 0) {
+                then.run();
+            } else {
+                thread.schedule(TimeUnit.SECONDS.toNanos(compactionSeconds), then);
+            }
         }
     }
 
@@ -103,6 +114,12 @@ class DiskBudgetTest {
         space = new DiskSpace(0, bytes, 10 * MIB);
         budget.requestCheck();
         thread.run();
+    }
+
+    private void advanceSeconds(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            thread.advanceTime(TimeUnit.SECONDS.toNanos(1));
+        }
     }
 
     @Test
@@ -160,6 +177,24 @@ class DiskBudgetTest {
         only.save(3, 100);
         setFree(3 * MIB / 2);
         assertFalse(budget.isDiskFull());
+    }
+
+    @Test
+    void deletionOnAFullDiskIsCompactedAfterAPauseAsLongAsTheLastCompaction() throws IOException {
+        Replica only = new Replica();
+        only.compactionSeconds = 100;
+        setFree(MIB);
+        advanceSeconds(100);
+        only.applied++;
+        advanceSeconds(99);
+        assertEquals(1, only.snapshots);
+        advanceSeconds(1);
+        assertEquals(2, only.snapshots);
+
+        advanceSeconds(100 + 999);
+        assertEquals(2, only.snapshots, "an unchanged state is retried rarely");
+        advanceSeconds(1);
+        assertEquals(3, only.snapshots);
     }
 
     @Test

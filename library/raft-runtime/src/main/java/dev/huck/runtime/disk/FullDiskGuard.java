@@ -31,7 +31,7 @@ final class FullDiskGuard {
     private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long UNCHANGED_RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** A replica whose log has hardly grown waits this many times as long as its last compaction took. */
+    /** A replica whose log has hardly grown usually waits this many times as long as its last compaction took. */
     private static final int PAUSE_FACTOR = 10;
 
     private final NodeEnvironment environment;
@@ -150,7 +150,9 @@ final class FullDiskGuard {
             return true;
         }
         boolean hasChanged = replica.log().appliedIndex() != last.appliedIndex();
-        long pause = Math.max(hasChanged ? RECHECK_NANOS : UNCHANGED_RETRY_NANOS, PAUSE_FACTOR * last.nanos());
+        // After a deletion, writes stay refused until the next compaction has ended.
+        int factor = isFull && hasChanged ? 1 : PAUSE_FACTOR;
+        long pause = Math.max(hasChanged ? RECHECK_NANOS : UNCHANGED_RETRY_NANOS, factor * last.nanos());
         return environment.nanoTime() - last.endedAt() >= pause
                 || (hasChanged && replica.age() >= margin / 4 && replica.bytesSinceSnapshot() >= worthwhileBytes);
     }
