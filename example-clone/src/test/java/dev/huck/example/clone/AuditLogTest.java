@@ -274,7 +274,10 @@ class AuditLogTest {
                 .address("127.0.0.1:0")
                 .restore(backup)
                 .build();
-        Node.open(options, CloneMachine::new).close();
+        try (Node restored = Node.open(options, CloneMachine::new);
+                RespTestClient reader = new RespTestClient("127.0.0.1", port(restored), 60_000)) {
+            Await.until("the shards are restored", () -> reader.call("DBSIZE") instanceof Long);
+        }
         Node.open(options, CloneMachine::new).close();
         assertLines("user=" + System.getProperty("user.name") + " addr=start command=\"--restore " + backup
                 + "\" outcome=ok");
@@ -300,7 +303,10 @@ class AuditLogTest {
         try (NodeDirectory directory = NodeDirectory.open(folder)) {
             directory.forceConfiguration().carryOut();
         }
-        Node.open(options, CloneMachine::new).close();
+        try (Node restored = Node.open(options, CloneMachine::new);
+                RespTestClient reader = new RespTestClient("127.0.0.1", port(restored), 60_000)) {
+            Await.until("the shards are restored", () -> reader.call("DBSIZE") instanceof Long);
+        }
         Node.open(options, CloneMachine::new).close();
         assertLines("user=- addr=start command=\"huck-log force-config\" outcome=ok");
     }

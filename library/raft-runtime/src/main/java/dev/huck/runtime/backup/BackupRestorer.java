@@ -30,6 +30,7 @@ import dev.huck.runtime.storage.NodeRecord;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -83,10 +84,10 @@ public final class BackupRestorer {
                 try {
                     input.restoreWith(backup -> restore.restoreInto(backup, node, address, input.machines()));
                 } catch (IOException | RuntimeException e) {
-                    AuditLog.writeRestore(options, e);
+                    restore.audit(e);
                     throw e;
                 }
-                AuditLog.writeRestore(options, null);
+                restore.audit(null);
                 if (record != null) {
                     new BootstrapVoteFile(environment.disk(), record.storeId()).delete();
                 }
@@ -94,6 +95,13 @@ public final class BackupRestorer {
                 // The backup file is not read again: it may have been replaced by a newer backup, or deleted.
                 LOG.info("a backup was restored here earlier; this node continues with its own data");
             }
+        }
+    }
+
+    /** The node restores the other groups by itself, after an option or a command that has its own line. */
+    private void audit(@Nullable Throwable failure) {
+        if (environment.replica() == null) {
+            AuditLog.writeRestore(options, failure);
         }
     }
 
