@@ -112,8 +112,9 @@ class BlockedThreadsAndHealthTest {
         released.join();
     }
 
+    /** Leaves out the problems, among which the node reports after some seconds that this test's time of day stands still. */
     private List<String> failedChecks() {
-        return node.health().checks().stream()
+        return node.health().without(Health.PROBLEMS).checks().stream()
                 .filter(check -> !check.passed())
                 .map(Health.Check::name)
                 .toList();
@@ -124,8 +125,14 @@ class BlockedThreadsAndHealthTest {
         assertEquals(List.of(), failedChecks());
         clockOffset.addAndGet(TimeUnit.SECONDS.toNanos(StuckCommandDetector.STUCK_AFTER_SECONDS));
         // A thread that was in the middle of a task when the clock jumped looks stuck until that task ends.
-        await().pollInterval(Duration.ofMillis(1)).untilAsserted(() -> assertEquals(List.of(names), failedChecks()));
-        assertFalse(node.health().isReady());
+        await().pollInterval(Duration.ofMillis(1)).untilAsserted(() -> {
+            if (failedChecks().isEmpty()) {
+                // The node times a command from when it first notices it, which may have been after the jump.
+                clockOffset.addAndGet(TimeUnit.SECONDS.toNanos(StuckCommandDetector.STUCK_AFTER_SECONDS));
+            }
+            assertEquals(List.of(names), failedChecks());
+            assertFalse(node.health().isReady());
+        });
     }
 
     private void assertNodeRecovers() {
