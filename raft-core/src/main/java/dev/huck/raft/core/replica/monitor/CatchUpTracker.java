@@ -2,7 +2,6 @@ package dev.huck.raft.core.replica.monitor;
 
 import dev.huck.raft.api.admin.Role;
 import dev.huck.raft.core.consensus.Raft;
-import dev.huck.runtime.message.RaftMessage;
 
 /**
  * Learns from the leader's messages how far the cluster is. A node's own commit index does not tell, because it never
@@ -10,24 +9,34 @@ import dev.huck.runtime.message.RaftMessage;
  */
 public final class CatchUpTracker {
     private long lastAppendTerm = -1;
+    private long catchUpTerm = -1;
     private volatile long leaderCommitIndex;
     private volatile long catchUpIndex = Long.MAX_VALUE;
 
-    void onAppendFromLeader(RaftMessage.Append append) {
-        lastAppendTerm = append.term();
-        leaderCommitIndex = append.commit();
+    void onAppendFromLeader(long term, long commit) {
+        lastAppendTerm = term;
+        leaderCommitIndex = commit;
     }
 
     /** Called before committed entries go to the state machine, so that a node is ready by its first reply. */
     public void update(Raft raft) {
-        if (catchUpIndex != Long.MAX_VALUE || (raft.role() != Role.LEADER && lastAppendTerm != raft.term())) {
+        if (catchUpTerm == raft.term() || (raft.role() != Role.LEADER && lastAppendTerm != raft.term())) {
             return;
         }
         long commit = raft.commitIndex();
         // A new leader knows what earlier terms have committed only once it has committed an entry of its own term.
         if (commit >= raft.base().index() && commit <= raft.last().index() && raft.termAt(commit) == raft.term()) {
-            catchUpIndex = Math.max(commit, leaderCommitIndex);
+            onFirstCommitOfTerm(raft.term(), commit);
         }
+    }
+
+    /**
+     * Below the highest durability, a power failure can shorten the committed log. The index of an earlier leader may
+     * then never be reached, because a leader that waits for it accepts no write.
+     */
+    void onFirstCommitOfTerm(long term, long commit) {
+        catchUpTerm = term;
+        catchUpIndex = Math.min(catchUpIndex, lastAppendTerm == term ? Math.max(commit, leaderCommitIndex) : commit);
     }
 
     /** See {@link dev.huck.runtime.engine.EngineStatus#leaderCommitIndex}. */

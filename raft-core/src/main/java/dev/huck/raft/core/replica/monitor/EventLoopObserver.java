@@ -104,7 +104,7 @@ public final class EventLoopObserver {
             if (from == leader) {
                 contactAt = now;
                 if (received.message() instanceof RaftMessage.Append append) {
-                    catchUp.onAppendFromLeader(append);
+                    catchUp.onAppendFromLeader(append.term(), append.commit());
                 }
             }
             if (received.message() instanceof RaftMessage.AppendReply reply) {
