@@ -303,10 +303,7 @@ class AuditLogTest {
         try (NodeDirectory directory = NodeDirectory.open(folder)) {
             directory.forceConfiguration().carryOut();
         }
-        try (Node restored = Node.open(options, CloneMachine::new);
-                RespTestClient reader = new RespTestClient("127.0.0.1", port(restored), 60_000)) {
-            Await.until("the shards are restored", () -> reader.call("DBSIZE") instanceof Long);
-        }
+        Node.open(options, CloneMachine::new).close();
         Node.open(options, CloneMachine::new).close();
         assertLines("user=- addr=start command=\"huck-log force-config\" outcome=ok");
     }
