@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isStopping whether the node was asked to shut down; it serves its clients until they have disconnected
  * @param bootstrapStatus tells operators which nodes are missing to bootstrap a cluster; empty if none is awaited
- * @param catchUpIndex the first commit index that the node has learned from a leader since its start;
- *     {@link Long#MAX_VALUE} while that is unknown. The node has caught up once it has applied that index.
+ * @param catchUpIndex the first commit index that the node has learned from a leader since its start, or a later
+ *     leader's if that is lower; {@link Long#MAX_VALUE} while unknown. The node has caught up once it has applied that index.
  * @param leaderCommitIndex the commit index that a leader last announced, which may be beyond this log; 0 if unknown
  * @param eventLoopStalledNanos for how long the event loop has been running its current batch; 0 if unknown
  * @param diskStalledNanos for how long the log's pending writes have made no progress; 0 if unknown

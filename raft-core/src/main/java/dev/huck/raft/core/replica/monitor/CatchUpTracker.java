@@ -31,8 +31,8 @@ public final class CatchUpTracker {
     }
 
     /**
-     * Below the highest durability, a power failure can shorten the committed log. The index of an earlier leader may
-     * then never be reached, because a leader that waits for it accepts no write.
+     * Below the highest durability, a power failure can shorten the committed log. A new leader that waited for an
+     * earlier leader's commit index would then accept no write, and so would never reach that index.
      */
     void onFirstCommitOfTerm(long term, long commit) {
         catchUpTerm = term;
