@@ -128,7 +128,7 @@ public final class DivergenceStatus {
 
     /** Until all members can log a choice, the leader's state is served. */
     private synchronized boolean awaitsChoice() {
-        if (configuration.protocol() >= StateChoice.MIN_PROTOCOL) {
+        if (choice.get().canChooseIn(configuration)) {
             return isUndecided();
         }
         long known = leader.getAsLong();
@@ -239,7 +239,7 @@ public final class DivergenceStatus {
             return state + " differs from that on " + nodes(undecided.keySet()) + " ("
                     + undecided.values().iterator().next().location()
                     + "), and no majority shows which is right, so "
-                    + (configuration.protocol() >= StateChoice.MIN_PROTOCOL
+                    + (applied.canChooseIn(configuration)
                             ? "the nodes are choosing one state."
                             : "only the leader's state is served. Move the leadership to a node"
                                     + " with the right data, and let the nodes that differ join again with empty directories"

@@ -171,7 +171,7 @@ public final class StateChooser {
     }
 
     private void onMajority() {
-        if (state.configuration().protocol() >= StateChoice.MIN_PROTOCOL) {
+        if (state.canChoose()) {
             forgetDifferences();
             hasMajority = state.choice().provisional() != 0;
             act();
@@ -276,7 +276,7 @@ public final class StateChooser {
     private void act() {
         StateChoice choice = state.choice();
         if (!isStarted
-                || state.configuration().protocol() < StateChoice.MIN_PROTOCOL
+                || !state.canChoose()
                 || !(choice.isSuperseded() || choice.provisional() != 0 || status.isUndecided())) {
             return;
         }

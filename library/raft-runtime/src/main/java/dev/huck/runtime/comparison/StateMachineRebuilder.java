@@ -10,7 +10,6 @@ import dev.huck.runtime.logging.EngineLogger;
 import dev.huck.runtime.machine.DiskStateKeeper;
 import dev.huck.runtime.machine.ReplicatedState;
 import dev.huck.runtime.machine.ReplicatedStateListener;
-import dev.huck.runtime.machine.StateChoice;
 import dev.huck.runtime.machine.WriteExecutor;
 import dev.huck.runtime.program.IncompatibleProgramException;
 import java.io.IOException;
@@ -133,8 +132,8 @@ public final class StateMachineRebuilder {
         }
         status.onDivergence(divergence);
         boolean isOutlier = divergence.outlier() == status.self();
-        // Before that protocol, no operator could end the suspicion with a choice.
-        if ((isOutlier || divergence.outlier() == 0) && state.configuration().protocol() >= StateChoice.MIN_PROTOCOL) {
+        // An operator must be able to end the suspicion with a choice.
+        if ((isOutlier || divergence.outlier() == 0) && state.canChoose()) {
             status.suspicion().record(divergence.index(), isOutlier, divergence.part() != null);
         }
         boolean isPrecaution = !isOutlier && mayBeChangedByARead(divergence);

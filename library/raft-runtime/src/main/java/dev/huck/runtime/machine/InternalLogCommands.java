@@ -245,7 +245,7 @@ public final class InternalLogCommands {
             } else if (RestoreHold.isRelease(command)) {
                 state.clients().restoreHold().release(context.index());
                 reply.ok();
-            } else if (StateChoice.isChoice(command) && state.configuration().protocol() >= StateChoice.MIN_PROTOCOL) {
+            } else if (StateChoice.isChoice(command) && state.canChoose()) {
                 reply.integer(state.choose(command, context.index()) ? 1 : 0);
             } else if (isCompare(command)) {
                 reply.integer(context.index());

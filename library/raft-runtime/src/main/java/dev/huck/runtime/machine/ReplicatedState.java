@@ -135,6 +135,11 @@ public final class ReplicatedState implements CurrentStateMachineHolder {
         return clients.choice().get();
     }
 
+    /** See {@link StateChoice#canChooseIn}. */
+    public boolean canChoose() {
+        return choice().canChooseIn(configuration);
+    }
+
     boolean choose(Command choice, long entry) {
         return clients.choice().apply(choice, entry, configuration, self);
     }

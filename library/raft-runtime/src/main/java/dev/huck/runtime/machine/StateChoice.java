@@ -1,6 +1,7 @@
 package dev.huck.runtime.machine;
 
 import dev.huck.raft.api.Command;
+import dev.huck.runtime.cluster.Configuration;
 import dev.huck.runtime.entry.SessionTag;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -20,7 +21,7 @@ import java.io.IOException;
  */
 public record StateChoice(long number, long index, long chosen, long program, long provisional, boolean isSuperseded) {
     /** The first version of the peer protocol in which the log chooses a state. */
-    public static final int MIN_PROTOCOL = 7;
+    private static final int MIN_PROTOCOL = 7;
 
     public static final long ANY_PROGRAM = 0;
 
@@ -30,6 +31,14 @@ public record StateChoice(long number, long index, long chosen, long program, lo
     static final byte FORMAT = 'C';
 
     private static final long ANY_NUMBER = -1;
+
+    /**
+     * Whether the log can make a further choice. It still can when a member has lowered the protocol since an earlier choice, which
+     * would otherwise keep replicas from serving for good.
+     */
+    public boolean canChooseIn(Configuration configuration) {
+        return number > 0 || configuration.protocol() >= MIN_PROTOCOL;
+    }
 
     /** Returns the command that lets only one member serve, or with 0 all members again, unless another choice comes first. */
     public Command chooseProvisionally(long member) {

@@ -385,6 +385,28 @@ class StateChoiceTest {
     }
 
     @Test
+    void provisionalChoiceEndsAlthoughAMemberHasLoweredTheProtocol() throws Exception {
+        try (TestCluster cluster = TestCluster.of(3, () -> new Lottery(1)).start()) {
+            awaitOnlyAnswer(cluster, "0", 0, 1, 2);
+            int serving = cluster.leader();
+            int other = (serving + 1) % 3;
+            int down = (serving + 2) % 3;
+            cluster.kill(down);
+            String given = call(cluster.node(serving), "draw");
+            awaitProblem(cluster.node(other), "until all members have compared");
+            cluster.options(other, options -> options.protocolMax(6));
+            restart(cluster, other);
+            Await.until(
+                    "the lower protocol",
+                    () -> cluster.node(serving).status().configuration().protocol() == 6);
+
+            cluster.restart(down);
+            awaitOnlyAnswer(cluster, given, 0, 1, 2);
+            awaitEqualStates(cluster);
+        }
+    }
+
+    @Test
     void memberThatWasDownStillOutvotesACorruptedReplica() throws Exception {
         Supplier<Machine> supplier = () -> new Lottery(1) {
             @Override
