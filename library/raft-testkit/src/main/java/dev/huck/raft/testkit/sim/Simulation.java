@@ -330,12 +330,12 @@ public final class Simulation {
 
     private boolean converges() {
         long within = CONVERGENCE + cluster.health().snapshotNanos();
-        // A large cluster can take most of that time to identify a corrupted state machine. Once that node is wiped,
-        // the time limit starts again.
+        // A large cluster can take most of that time to identify a corrupted state machine. Once that node is wiped
+        // or paused, the time limit starts again.
         return tryRunUntil(this::isSettled, within)
                 || runUntil(
                         this::isSettled,
-                        operator.corruptedNodeWipedAt() + within - world.now(),
+                        operator.corruptedNodeRepairedAt() + within - world.now(),
                         "the healed cluster does not converge");
     }
 

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 public final class SimOperator {
     private static final long MILLI = 1_000_000L;
 
+    /** Suffices for an election, and for a snapshot to a node that ignores the first chunks because it was downgraded. */
+    private static final long SNAPSHOT_PAUSE_NANOS = 6_000 * MILLI;
+
     private final SimWorld world;
     private final SimCluster cluster;
     private final SimRandom random;
@@ -40,7 +43,10 @@ public final class SimOperator {
      */
     private final long[] readmitDeadlines;
 
-    private long corruptedNodeWipedAt;
+    private long corruptedNodeRepairedAt;
+
+    /** How often the healed cluster had a leader whose snapshots are not delivered. */
+    private int withholdingLeaders;
 
     public SimOperator(SimWorld world, SimCluster cluster) {
         this.world = world;
@@ -311,20 +317,26 @@ public final class SimOperator {
         if (wrong != null && core != null && othersAreQuorum(wrong, core)) {
             world.trace(wrong.number(), "has a corrupted state machine that can't be rebuilt");
             wipeHost(wrong);
-            corruptedNodeWipedAt = world.now();
+            corruptedNodeRepairedAt = world.now();
             return true;
         }
-        if (leader != null
-                && (cluster.corruption().isDetectedOn(leader)
-                        || cluster.corruption().withholdsSnapshot(leader))) {
+        if (leader == null) {
+            return false;
+        }
+        boolean isWithholding = cluster.corruption().withholdsSnapshot(leader);
+        if (isWithholding && !cluster.areFaultsActive() && ++withholdingLeaders == 3) {
+            // The cluster returns the leadership to the only replica that serves, unless that is unresponsive.
+            cluster.pause(leader, SNAPSHOT_PAUSE_NANOS);
+            corruptedNodeRepairedAt = world.now();
+        } else if (isWithholding || cluster.corruption().isDetectedOn(leader)) {
             transfer();
         }
         return false;
     }
 
-    /** Returns when a node was last wiped because its state machine was corrupted; 0 if none was. */
-    public long corruptedNodeWipedAt() {
-        return corruptedNodeWipedAt;
+    /** Returns when a node was last wiped or paused because its state machine was corrupted; 0 if none was. */
+    public long corruptedNodeRepairedAt() {
+        return corruptedNodeRepairedAt;
     }
 
     private boolean othersAreQuorum(SimHost host, ConsensusView core) {
