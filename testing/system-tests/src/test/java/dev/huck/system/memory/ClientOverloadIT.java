@@ -33,9 +33,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @Tag("ci")
 class ClientOverloadIT {
-    /** With the default young generation, the full budgets would come close to the share at which writes get {@code OOM}. */
-    private static final String SMALL_HEAP = "-Xms16m -Xmx64m -Xmn12m -XX:+ExitOnOutOfMemoryError"
-            + " -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -Xlog:disable -Xlog:all=warning:stderr";
+    /**
+     * Writes get {@code OOM} above a share of the old generation. The full budgets stay well below that share only if the young
+     * generation is small, and if a collection leaves no garbage.
+     */
+    private static final String SMALL_HEAP = "-Xms16m -Xmx64m -Xmn4m -XX:MarkSweepDeadRatio=0"
+            + " -XX:+ExitOnOutOfMemoryError -XX:TieredStopAtLevel=1 -XX:+UseSerialGC"
+            + " -XX:-UsePerfData -Xlog:disable -Xlog:all=warning:stderr";
 
     private static final int CLIENTS = 1_000;
     private static final int HUGE_VALUE_BYTES = 900_000;
