@@ -319,6 +319,9 @@ public final class InvariantChecker implements SimLog.LogObserver {
         before.time.observe(core);
         if (clocks != null) {
             observeClock(clocks, process.host(), core.configuration());
+            if (core.role() == Role.LEADER) {
+                clocks.onLeader(core.configuration());
+            }
         }
         if (hasCoreChanged) {
             before.progress.observe(core);

@@ -3,7 +3,9 @@ package dev.huck.raft.testkit.sim.cluster;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimWorld;
+import dev.huck.runtime.cluster.Configuration;
 import dev.huck.runtime.entry.LogEntryCodec;
+import dev.huck.runtime.env.ClusterClock;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -12,8 +14,8 @@ import java.util.Map;
 
 /**
  * Checks the times of log entries against the hosts' wall clocks. While only one clock has been wrong, no entry is later or earlier than
- * the other clocks; after that, than any clock has been. Once the faults have ended, new entries have the time of the clocks again. All
- * times are compared as offsets from virtual time.
+ * the other clocks; after that, than any clock has been. Once the faults have ended, new entries have the time of the clocks again,
+ * or a later one if no majority of the clocks confirms a time. All times are compared as offsets from virtual time.
  */
 public final class MajorityTimeCheck {
     private static final long SECOND = 1_000_000_000L;
@@ -42,6 +44,7 @@ public final class MajorityTimeCheck {
     private long earliest = Long.MAX_VALUE;
     private long healedAt = Long.MAX_VALUE;
     private long newestStamp;
+    private Configuration leadersConfiguration = Configuration.EMPTY;
 
     MajorityTimeCheck(SimWorld world, List<SimHost> hosts, boolean hasDrift) {
         this.world = world;
@@ -83,6 +86,10 @@ public final class MajorityTimeCheck {
         unconfirmed.accept(host.wall(0));
     }
 
+    void onLeader(Configuration configuration) {
+        leadersConfiguration = configuration;
+    }
+
     /** Records that all nodes reach each other again, and that no clock will jump any more. */
     public void onHealed() {
         healedAt = world.now();
@@ -114,10 +121,23 @@ public final class MajorityTimeCheck {
             LongSummaryStatistics clocks =
                     hosts.stream().mapToLong(host -> host.wall(0)).summaryStatistics();
             long off = Math.max(wall - clocks.getMax(), clocks.getMin() - wall);
-            if (off > tolerance) {
+            if (off > tolerance && (wall < clocks.getMin() || canVotersConfirmATime())) {
                 violated("wall time follows the clocks", entry, off, "off all clocks, after the faults have ended");
             }
         }
+    }
+
+    /** An even number of voters has no median if the two clocks in the middle disagree. */
+    private boolean canVotersConfirmATime() {
+        long[] clocks = hosts.stream()
+                .filter(host -> leadersConfiguration.members().stream()
+                        .anyMatch(member -> member.nodeId().equals(host.nodeId())
+                                && leadersConfiguration.isVoter(member.storeId())))
+                .mapToLong(host -> host.wall(0))
+                .sorted()
+                .toArray();
+        return clocks.length == 0
+                || clocks[clocks.length / 2] - clocks[(clocks.length - 1) / 2] <= ClusterClock.TOLERANCE_NANOS;
     }
 
     private void violated(String invariant, LogEntry entry, long nanos, String how) {
