@@ -214,7 +214,7 @@ public final class StateComparer {
             return CompletableFuture.completedFuture(Optional.ofNullable(obstacle()));
         } else if (member == null) {
             return CompletableFuture.completedFuture(Optional.of(unknown));
-        } else if (!state.choice().canChooseIn(configuration)) {
+        } else if (!state.canChoose()) {
             return CompletableFuture.completedFuture(Optional.of(
                     "ERR a state can't be chosen until the upgrade of Huck is complete (see RAFT VERSION)"));
         }

@@ -33,8 +33,8 @@ public record StateChoice(long number, long index, long chosen, long program, lo
     private static final long ANY_NUMBER = -1;
 
     /**
-     * Whether the log can make a further choice. It still can when a member has lowered the protocol since an earlier choice, which
-     * would otherwise keep replicas from serving for good.
+     * Whether the log can make a further choice. Only a further choice ends a provisional one, so choices stay possible when a
+     * member lowers the protocol after the first.
      */
     public boolean canChooseIn(Configuration configuration) {
         return number > 0 || configuration.protocol() >= MIN_PROTOCOL;
