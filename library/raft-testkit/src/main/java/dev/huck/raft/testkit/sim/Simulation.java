@@ -335,7 +335,7 @@ public final class Simulation {
         return tryRunUntil(this::isSettled, within)
                 || runUntil(
                         this::isSettled,
-                        operator.corruptedNodeRepairedAt() + within - world.now(),
+                        operator.corruptedNodeHandledAt() + within - world.now(),
                         "the healed cluster does not converge");
     }
 

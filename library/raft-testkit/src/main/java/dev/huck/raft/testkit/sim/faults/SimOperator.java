@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 public final class SimOperator {
     private static final long MILLI = 1_000_000L;
 
+    /** Another leader usually delivers a snapshot before the leadership returns to the corrupted node. */
+    private static final int TRANSFERS_BEFORE_PAUSE = 2;
+
     /** Suffices for an election, and for a snapshot to a node that ignores the first chunks because it was downgraded. */
     private static final long SNAPSHOT_PAUSE_NANOS = 6_000 * MILLI;
 
@@ -43,7 +46,7 @@ public final class SimOperator {
      */
     private final long[] readmitDeadlines;
 
-    private long corruptedNodeRepairedAt;
+    private long corruptedNodeHandledAt;
 
     /** How often the healed cluster had a leader whose snapshots are not delivered. */
     private int withholdingLeaders;
@@ -317,17 +320,17 @@ public final class SimOperator {
         if (wrong != null && core != null && othersAreQuorum(wrong, core)) {
             world.trace(wrong.number(), "has a corrupted state machine that can't be rebuilt");
             wipeHost(wrong);
-            corruptedNodeRepairedAt = world.now();
+            corruptedNodeHandledAt = world.now();
             return true;
         }
         if (leader == null) {
             return false;
         }
         boolean isWithholding = cluster.corruption().withholdsSnapshot(leader);
-        if (isWithholding && !cluster.areFaultsActive() && ++withholdingLeaders == 3) {
-            // The cluster returns the leadership to the only replica that serves, unless that is unresponsive.
+        if (isWithholding && !cluster.areFaultsActive() && withholdingLeaders++ == TRANSFERS_BEFORE_PAUSE) {
+            // The cluster returns the leadership to the only replica that serves, unless that replica is silent.
             cluster.pause(leader, SNAPSHOT_PAUSE_NANOS);
-            corruptedNodeRepairedAt = world.now();
+            corruptedNodeHandledAt = world.now();
         } else if (isWithholding || cluster.corruption().isDetectedOn(leader)) {
             transfer();
         }
@@ -335,8 +338,8 @@ public final class SimOperator {
     }
 
     /** Returns when a node was last wiped or paused because its state machine was corrupted; 0 if none was. */
-    public long corruptedNodeRepairedAt() {
-        return corruptedNodeRepairedAt;
+    public long corruptedNodeHandledAt() {
+        return corruptedNodeHandledAt;
     }
 
     private boolean othersAreQuorum(SimHost host, ConsensusView core) {
